@@ -15,8 +15,10 @@ export interface Kill {
 }
 
 /** Rules of the grader itself, which hold in every lab. */
+const BUILT_IN_RULES = ['contract', 'trigger-budget', 'has-a-value'];
+
 const isBuiltIn = ({ kind, ruleId }: Kill['finding']) =>
-  kind === 'crash' || kind === 'runaway' || ['contract', 'trigger-budget'].includes(ruleId);
+  kind === 'crash' || kind === 'runaway' || BUILT_IN_RULES.includes(ruleId);
 
 export function clauseProblemsOf(lab: Lab, kills: readonly Kill[]): string[] {
   const { clauses } = lab;

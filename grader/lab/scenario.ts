@@ -92,9 +92,13 @@ export interface ModelCheck {
   /**
    * `hold` expects the properties to hold in all behaviours. `break` expects a counterexample,
    * which shows that the properties catch a bug, or that the specification allows a behaviour.
+   *
+   * `allow` expects a step to be possible wherever the contract allows it. Each claim is then an
+   * invariant such as `ENABLED (LabNext /\ ~running')`, where the constant `LabNext` stands for the
+   * protocol's next-state relation.
    */
-  readonly expect: 'hold' | 'break';
-  /** Values that differ from `SpecificationLab.constants`. */
+  readonly expect: 'hold' | 'break' | 'allow';
+  /** Values that differ from `SpecificationLab.constants`, and those of the protocol's own. */
   readonly constants?: Readonly<Record<string, string>>;
   /**
    * A property of the lab that `protocol` violates. It shows what the student's properties missed.

@@ -132,7 +132,7 @@ const specificationScenario = z.strictObject({
     z.strictObject({
       protocol: text.optional(),
       claims: strings.optional(),
-      expect: z.enum(['hold', 'break']),
+      expect: z.enum(['hold', 'break', 'allow']),
       constants: constants.optional(),
       shownBy: text.optional(),
       ruleId: text,

@@ -135,11 +135,11 @@ export function checkWith(
 
 /** Loads the model and records the modules it reads, because helper threads cannot call `read`. */
 function loadWithTexts(sources: ModelSources) {
-  const { specification, config } = sources;
+  const { read: readModule, ...texts } = sources;
   const modules = new Map<string, Source | undefined>();
-  const read = (module: string) => modules.set(module, sources.read(module)).get(module);
-  const model = loadModelWithNotes({ specification, config, read });
-  return { model, texts: { specification, config, modules } };
+  const read = (module: string) => modules.set(module, readModule(module)).get(module);
+  const model = loadModelWithNotes({ ...texts, read });
+  return { model, texts: { ...texts, modules } };
 }
 
 export function outcomeOf(found: Finding | Limit | undefined): CheckSummary['outcome'] {

@@ -1,7 +1,7 @@
 /** Builds a model from a specification and its configuration: what to explore and what to check. */
 import { Analysis } from './compile/analysis.ts';
 import { TlaError } from './errors.ts';
-import type { Core } from './semantic/core.ts';
+import type { Core, Definition } from './semantic/core.ts';
 import { type Assumption, Modules, type Replacement } from './semantic/modules.ts';
 import { paramsOf } from './semantic/resolve.ts';
 import type { Entity } from './semantic/scope.ts';
@@ -47,18 +47,38 @@ export interface ModelSources {
   readonly config: Source;
   /** The text of another module, by its name. */
   readonly read: (module: string) => Source | undefined;
+  /**
+   * A constant of the specification that stands for its next-state relation. Properties can then
+   * say `ENABLED` of that relation, even if it has no name of its own.
+   */
+  readonly nextAlias?: string;
 }
 
 /** @throws {TlaError} for the first error in the specification or its configuration */
-export function loadModel({ specification, config: text, read }: ModelSources): Model {
+export function loadModel({ specification, config: text, read, nextAlias }: ModelSources): Model {
   const [root, ...others] = parseModules(specification);
   const config = parseConfig(text);
   if (root === undefined) throw new Error('no module');
   const modules = new Modules([root, ...others], read, new Library());
-  modules.replace(replacements(config, modules));
+  const builder = new ModelBuilder(modules, config);
+  const aliases = nextAlias === undefined ? [] : [aliasOfNext(nextAlias, root.at, builder)];
+  modules.replace([...replacements(config, modules), ...aliases]);
   modules.requireValues();
   modules.readAll();
-  return new ModelBuilder(modules, config).model();
+  return builder.model();
+}
+
+function aliasOfNext(name: string, at: TlaLocation, builder: ModelBuilder): Replacement {
+  const definition: Definition = {
+    name,
+    at,
+    params: [],
+    get body(): Core {
+      return builder.behaviour().next ?? { kind: 'literal', value: false, at };
+    },
+  };
+  const entity: Entity = { kind: 'definition', definition, hidden: [] };
+  return { name, module: undefined, entity: () => entity };
 }
 
 function configuredValue(value: ConfigValue): Value {
@@ -109,17 +129,26 @@ function replacements(config: Config, modules: Modules): Replacement[] {
   ];
 }
 
+type Behaviour = Pick<Model, 'init' | 'next' | 'assumed'>;
+
 class ModelBuilder {
   readonly #modules: Modules;
   readonly #config: Config;
   readonly #analysis = new Analysis();
+  #behaviour: Behaviour | undefined;
 
   constructor(modules: Modules, config: Config) {
     this.#modules = modules;
     this.#config = config;
   }
 
-  model(): Model {
+  /** The specification, split into its initial predicate, its next-state relation and the rest. */
+  behaviour(): Behaviour {
+    this.#behaviour ??= this.#splitSpecification();
+    return this.#behaviour;
+  }
+
+  #splitSpecification(): Behaviour {
     const config = this.#config;
     const init: Core[] = [];
     const assumed: Core[] = [];
@@ -146,6 +175,12 @@ class ModelBuilder {
           : `${config.specification.name} has no next-state relation [][Next]_vars`,
         config.specification?.at,
       );
+    return { init, next: next[0], assumed };
+  }
+
+  model(): Model {
+    const config = this.#config;
+    const behaviour = this.behaviour();
     const invariants = config.invariants.flatMap((named) => this.#conjuncts(named));
     const properties = this.#properties();
     const toFormula = (named: Named): NamedFormula => ({
@@ -155,14 +190,12 @@ class ModelBuilder {
     return {
       modules: this.#modules,
       variables: this.#modules.variables,
-      init,
-      next: next[0],
+      ...behaviour,
       constraints: config.constraints.map(toFormula),
       actionConstraints: config.actionConstraints.map(toFormula),
       invariants: [...invariants, ...properties.invariants],
       initial: properties.initial,
       steps: properties.steps,
-      assumed,
       temporal: properties.temporal,
       view: config.view === undefined ? undefined : this.#resolveName(config.view),
       symmetry: config.symmetry === undefined ? undefined : this.#resolveName(config.symmetry),

@@ -3,6 +3,7 @@
  * find out how little a backup may decide.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import { phases } from './scenarios/a-phases.ts';
 import { claims } from './scenarios/b-claims.ts';
 import { coordinatorCrash } from './scenarios/c-coordinator-crash.ts';
@@ -21,5 +22,6 @@ export default defineLab({
   constants: { Participant: '{"a", "b"}', Impatient: 'TRUE', Mortal: 'FALSE', Backup: 'FALSE' },
   claims: 'LabClaims',
   constraint: 'Small',
+  clauses,
   parts: [phases, claims, coordinatorCrash, backup],
 });

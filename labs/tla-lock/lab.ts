@@ -3,6 +3,7 @@
  * the next holder's work, state the invariant that it breaks, and specify fencing.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import { interleaving } from './scenarios/a-interleaving.ts';
 import { claims } from './scenarios/b-claims.ts';
 import { fence } from './scenarios/c-fence.ts';
@@ -20,5 +21,6 @@ export default defineLab({
   constants: { Client: '{"a", "b"}', Fenced: 'FALSE' },
   claims: 'LabClaims',
   constraint: 'Small',
+  clauses,
   parts: [interleaving, claims, fence],
 });

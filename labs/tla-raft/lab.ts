@@ -3,6 +3,7 @@
  * model implementation bugs as actions.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import { elections } from './scenarios/a-elections.ts';
 import { logs } from './scenarios/b-logs.ts';
 import { commitment } from './scenarios/c-commitment.ts';
@@ -27,5 +28,6 @@ export default defineLab({
   },
   claims: 'LabClaims',
   constraint: 'Small',
+  clauses,
   parts: [elections, logs, commitment, mistakes],
 });

@@ -26,6 +26,12 @@ export default defineMutants([
     find: '{<<p, new>>}',
     replace: '(IF new = "prepared" THEN {<<p, new>>} ELSE {})',
   }),
+  plant('only-the-first-refuses', {
+    bug: 'A participant refuses only while nobody has voted, which it cannot know.',
+    killedBy: 'A1',
+    find: 'Refuse(p) == state[p] = "working"',
+    replace: String.raw`Refuse(p) == state[p] = "working" /\ said = {}`,
+  }),
   plant('majority-commits', {
     bug: 'A majority of votes is enough to commit.',
     killedBy: 'A2',
@@ -45,6 +51,12 @@ export default defineMutants([
     find: String.raw`alive /\ decision = "none"`,
     replace: 'alive',
   }),
+  plant('aborts-only-after-all-votes', {
+    bug: 'A patient coordinator that has heard an abort still waits for all votes.',
+    killedBy: 'A2',
+    find: String.raw`Impatient \/ SomeSaid("aborted")`,
+    replace: String.raw`Impatient \/ (SomeSaid("aborted") /\ Cardinality(said) = Cardinality(Participant))`,
+  }),
   plant('all-are-told-at-once', {
     bug: 'One step tells everybody, so the coordinator cannot die half way.',
     killedBy: 'A3',
@@ -57,6 +69,18 @@ export default defineMutants([
     killedBy: 'A3',
     find: String.raw`alive /\ decision \in Outcome`,
     replace: String.raw`alive /\ decision = "committed"`,
+  }),
+  plant('aborts-are-told-at-once', {
+    bug: 'An abort is told to everybody in one step.',
+    killedBy: 'A3',
+    find: '{<<p, o>>}',
+    replace: String.raw`(IF o = "aborted" THEN Participant \X {o} ELSE {<<p, o>>})`,
+  }),
+  plant('tells-a-guess', {
+    bug: 'The coordinator tells an abort before it has decided.',
+    killedBy: 'A3',
+    find: String.raw`Tell(p) == alive /\ decision \in Outcome /\ Send(p, decision)`,
+    replace: String.raw`Tell(p) == alive /\ Send(p, IF decision = "none" THEN "aborted" ELSE decision)`,
   }),
   config('agreement-not-named', {
     bug: 'Commit.cfg does not name the invariant.',
@@ -71,17 +95,41 @@ export default defineMutants([
     find: String.raw`~(Outcome \subseteq Known)`,
     replace: String.raw`\A p, q \in Participant : state[p] = "committed" => state[q] = "committed"`,
   }),
+  plant('only-commits-bind', {
+    bug: 'The invariant forbids an abort beside the decision to commit, and not the reverse.',
+    killedBy: 'B1',
+    find: String.raw`~(Outcome \subseteq Known)`,
+    replace: String.raw`decision = "committed" => "aborted" \notin Known`,
+  }),
+  plant('compares-only-with-the-decision', {
+    bug: 'The invariant compares everybody with the decision, and nobody while there is none.',
+    killedBy: 'B1',
+    find: String.raw`~(Outcome \subseteq Known)`,
+    replace: String.raw`decision \in Outcome => ~(Outcome \subseteq Known)`,
+  }),
   plant('one-promise-is-enough', {
     bug: 'The invariant asks for some participant, not for all.',
     killedBy: 'B2',
     find: String.raw`Known => \A p`,
     replace: String.raw`Known => \E p`,
   }),
+  plant('a-majority-is-enough', {
+    bug: 'The invariant asks for a majority of the participants.',
+    killedBy: 'B2',
+    find: String.raw`\A p \in Participant : state[p] # "working"`,
+    replace: String.raw`2 * Cardinality({p \in Participant : state[p] # "working"}) > Cardinality(Participant)`,
+  }),
   plant('only-participants-are-final', {
     bug: 'The claim about steps leaves out the coordinator.',
     killedBy: 'B3',
     find: String.raw`decision \in Outcome => decision' = decision`,
     replace: 'TRUE',
+  }),
+  plant('only-commits-are-final', {
+    bug: 'The claim about steps lets an abort be taken back.',
+    killedBy: 'B3',
+    find: String.raw`decision \in Outcome => decision' = decision`,
+    replace: `decision = "committed" => decision' = decision`,
   }),
   plant('the-dead-tell', {
     bug: 'Tell does not ask whether the coordinator is alive.',
@@ -96,11 +144,41 @@ export default defineMutants([
     find: String.raw`/\ Mortal`,
     replace: String.raw`/\ Mortal /\ decision = "none"`,
   }),
+  plant('never-dies-half-way', {
+    bug: 'The coordinator does not die once it has begun to tell.',
+    killedBy: 'C1',
+    find: String.raw`/\ Mortal`,
+    replace: String.raw`/\ Mortal /\ told = {}`,
+  }),
+  plant('death-erases-the-decision', {
+    bug: 'The decision is lost with the coordinator, although it is on a disk.',
+    killedBy: 'C1',
+    find: 'UNCHANGED <<state, decision, verdict, said, told>>',
+    replace: String.raw`decision' = "none" /\ UNCHANGED <<state, verdict, said, told>>`,
+  }),
+  plant('always-mortal', {
+    bug: 'The coordinator can die whatever Mortal says.',
+    killedBy: 'C1',
+    find: String.raw`/\ Mortal`,
+    replace: String.raw`/\ TRUE`,
+  }),
   plant('death-is-forbidden', {
     bug: 'The claim forbids a state in which somebody waits, instead of waiting for ever.',
     killedBy: 'C2',
     find: String.raw`\A p \in Participant : state[p] = "prepared" ~> state[p] \in Outcome`,
     replace: String.raw`[](\A p \in Participant : state[p] = "prepared" => alive)`,
+  }),
+  plant('somebody-ends', {
+    bug: 'The claim asks that some participant reaches an outcome, not each.',
+    killedBy: 'C2',
+    find: String.raw`Ends == \A p`,
+    replace: String.raw`Ends == \E p`,
+  }),
+  plant('ends-once-decided', {
+    bug: 'The claim asks for an outcome only once there is a decision.',
+    killedBy: 'C2',
+    find: 'state[p] = "prepared" ~>',
+    replace: String.raw`decision \in Outcome ~>`,
   }),
   plant('backup-commits-the-prepared', {
     bug: 'The backup commits when all are prepared, although the coordinator may have timed out.',
@@ -121,6 +199,24 @@ export default defineMutants([
     killedBy: 'D1',
     find: String.raw`\/ SomeSaid(o)`,
     replace: String.raw`\/ SomeSaid(o) \/ decision = o`,
+  }),
+  plant('backup-waits-for-a-commit', {
+    bug: 'The backup repeats a commit only when the coordinator is dead, which it cannot see.',
+    killedBy: 'D1',
+    find: String.raw`\/ SomeSaid(o)`,
+    replace: String.raw`\/ SomeSaid(o) /\ (o = "aborted" \/ ~alive)`,
+  }),
+  plant('backup-relays-the-decision', {
+    bug: 'The backup tells what is on the disk of the coordinator.',
+    killedBy: 'D1',
+    find: String.raw`Relay(p) == verdict \in Outcome /\ Send(p, verdict)`,
+    replace: String.raw`Relay(p) == Backup /\ decision \in Outcome /\ Send(p, decision)`,
+  }),
+  plant('backup-keeps-aborts', {
+    bug: 'The backup tells only a commit.',
+    killedBy: 'D1',
+    find: String.raw`Relay(p) == verdict \in Outcome`,
+    replace: 'Relay(p) == verdict = "committed"',
   }),
   plant('backup-only-repeats', {
     bug: 'The backup waits although the votes settle the outcome.',

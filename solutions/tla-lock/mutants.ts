@@ -19,6 +19,13 @@ export default defineMutants([
     replace: String.raw`/\ lease' = [lease EXCEPT ![c] = 0]
   /\ UNCHANGED <<holder, granted>>`,
   }),
+  lock('two-writes-at-most', {
+    bug: 'A client writes at most twice with one lease.',
+    killedBy: 'A1',
+    find: String.raw`/\ Fenced =>`,
+    replace: String.raw`/\ ~(\E i, j \in 1..Len(writes) : i < j /\ writes[i] = lease[c] /\ writes[j] = lease[c])
+  /\ Fenced =>`,
+  }),
   lock('expire-tells-the-holder', {
     bug: 'When the lease ends, its holder knows at once, although it sleeps.',
     killedBy: 'A2',
@@ -34,6 +41,12 @@ export default defineMutants([
     replace: String.raw`/\ granted' = granted - 1
   /\ UNCHANGED <<lease, writes>>`,
   }),
+  lock('expires-only-before-writes', {
+    bug: 'A lease ends only while nothing is written.',
+    killedBy: 'A2',
+    find: String.raw`/\ holder # "nobody"`,
+    replace: String.raw`/\ holder # "nobody" /\ writes = <<>>`,
+  }),
   lock('client-asks-the-lock-service', {
     bug: 'A client writes only while it is the holder: it sees what no machine but the lock service can see.',
     killedBy: 'A3',
@@ -48,6 +61,13 @@ export default defineMutants([
     killedBy: 'A3',
     find: 'Fenced => ',
     replace: '',
+  }),
+  lock('no-writes-while-free', {
+    bug: 'A client writes only while somebody has the lock, which it cannot see.',
+    killedBy: 'A3',
+    find: String.raw`/\ Fenced =>`,
+    replace: String.raw`/\ holder # "nobody"
+  /\ Fenced =>`,
   }),
   // ── The invariants ──
   config('invariant-not-named', {
@@ -90,6 +110,18 @@ export default defineMutants([
     find: String.raw`\A i, j \in 1..Len(writes) : i < j => writes[i] <= writes[j]`,
     replace: 'Len(writes) >= 2 => writes[1] <= writes[2]',
   }),
+  lock('compares-with-the-first', {
+    bug: 'The invariant compares each write with the first one only.',
+    killedBy: 'B3',
+    find: 'i < j => writes[i] <= writes[j]',
+    replace: 'writes[1] <= writes[j]',
+  }),
+  lock('late-by-one-only', {
+    bug: 'The invariant forbids only a write of the lease just before the last one.',
+    killedBy: 'B3',
+    find: 'i < j => writes[i] <= writes[j]',
+    replace: 'i < j => writes[i] # writes[j] + 1',
+  }),
   // ── The fence ──
   lock('no-fence', {
     bug: 'The storage accepts every write.',
@@ -117,6 +149,12 @@ export default defineMutants([
     common: true,
     find: 'writes[i] <= lease[c]',
     replace: 'writes[i] < lease[c]',
+  }),
+  lock('fence-refuses-a-gap', {
+    bug: 'The fence refuses a lease if the one before it never wrote.',
+    killedBy: 'C2',
+    find: String.raw`\A i \in 1..Len(writes) : writes[i] <= lease[c]`,
+    replace: String.raw`(writes # <<>> => lease[c] \in {writes[Len(writes)], writes[Len(writes)] + 1})`,
   }),
   lock('invariant-only-with-fence', {
     bug: 'The invariant claims nothing where there is no fence, so that the check is green.',

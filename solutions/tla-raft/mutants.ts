@@ -32,12 +32,31 @@ export default defineMutants([
     find: '[role EXCEPT ![c] = "leader"]',
     replace: String.raw`[n \in Node |-> IF n = c THEN "leader" ELSE "follower"]`,
   }),
+  plant('votes-in-any-term', {
+    bug: 'A node votes for a candidate of another term.',
+    killedBy: 'A1',
+    find: String.raw`"candidate" /\ term[n] = term[c] /\ votedFor`,
+    replace: String.raw`"candidate" /\ votedFor`,
+  }),
+  plant('winner-sees-later-terms', {
+    bug: 'A candidate wins only if no node is in a later term, which it cannot know.',
+    killedBy: 'A1',
+    find: String.raw`/\ role' = [role EXCEPT ![c] = "leader"]`,
+    replace: String.raw`/\ \A n \in Node : term[n] <= term[c]
+  /\ role' = [role EXCEPT ![c] = "leader"]`,
+  }),
   plant('one-leader-at-a-time', {
     bug: 'The invariant forbids an old leader beside a new one.',
     killedBy: 'A2',
     common: true,
     find: 'term[l] = term[m] => l = m',
     replace: 'l = m',
+  }),
+  plant('only-the-first-term-is-safe', {
+    bug: 'The invariant was written for the counterexample: it looks at term 1.',
+    killedBy: 'A2',
+    find: 'term[l] = term[m] => l = m',
+    replace: String.raw`term[l] = 1 /\ term[m] = 1 => l = m`,
   }),
   plant('entry-before-not-compared', {
     bug: 'A follower checks only that its log is long enough.',
@@ -57,6 +76,12 @@ export default defineMutants([
     killedBy: 'B1',
     find: 'TermAt(n, i) # TermAt(l, i)',
     replace: 'TermAt(n, i) = 0',
+  }),
+  plant('replaces-only-the-first-entry', {
+    bug: 'A follower replaces a conflicting entry only at the start of its log.',
+    killedBy: 'B1',
+    find: 'TermAt(n, i) # TermAt(l, i)',
+    replace: String.raw`TermAt(n, i) # TermAt(l, i) /\ (i = 1 \/ TermAt(n, i) = 0)`,
   }),
   plant('later-and-longer', {
     bug: 'A candidate needs both: a last term as late, and a log as long.',
@@ -89,6 +114,13 @@ export default defineMutants([
     killedBy: 'C1',
     find: 'OwnTermOnly => ',
     replace: '',
+  }),
+  plant('commits-only-while-newest', {
+    bug: 'A leader commits only if no node is in a later term, which it cannot know.',
+    killedBy: 'C1',
+    find: String.raw`/\ OwnTermOnly =>`,
+    replace: String.raw`/\ \A n \in Node : term[n] <= term[l]
+  /\ OwnTermOnly =>`,
   }),
   plant('old-leaders-must-be-complete', {
     bug: 'The invariant asks a deposed leader for what was committed after its time.',

@@ -41,6 +41,9 @@ const STATES_MAX = 200_000;
  */
 const ROOT_MODULE = 'Grader';
 
+/** The constant that stands for the next-state relation of the protocol, whatever that calls it. */
+const NEXT = 'LabNext';
+
 const configName = ({ entry }: SpecificationLab) => entry.replace(/\.tla$/, '.cfg');
 const moduleName = ({ entry }: SpecificationLab) => entry.replace(/\.tla$/, '');
 const checksOf = ({ parts }: SpecificationLab) =>
@@ -64,17 +67,21 @@ interface Claim {
   readonly statement: 'INVARIANT' | 'PROPERTY';
 }
 
-function claimsOf(submission: SpecificationSubmission, { protocol, claims }: ModelCheck): Claim[] {
+function claimsOf(
+  submission: SpecificationSubmission,
+  { protocol, claims, expect }: ModelCheck,
+): Claim[] {
+  const statement = expect === 'allow' ? 'INVARIANT' : 'PROPERTY';
   if (claims !== undefined)
     return claims.map((name) => {
-      return { name, formula: `${ROOT_MODULE}_Lab!${name}`, statement: 'PROPERTY' };
+      return { name, formula: `${ROOT_MODULE}_Lab!${name}`, statement };
     });
   const { invariants, properties } = parseConfig(
     sourceIn(submission.texts, configName(submission.lab)),
   );
   const own = protocol === undefined ? '' : `${ROOT_MODULE}_Own!`;
-  const toClaims = (statement: Claim['statement'], all: typeof invariants) =>
-    all.map(({ name }): Claim => ({ name, formula: own + name, statement }));
+  const toClaims = (kind: Claim['statement'], all: typeof invariants) =>
+    all.map(({ name }): Claim => ({ name, formula: own + name, statement: kind }));
   return [...toClaims('INVARIANT', invariants), ...toClaims('PROPERTY', properties)];
 }
 
@@ -107,6 +114,7 @@ function modelOf(
   const specification = [
     `---- MODULE ${ROOT_MODULE} ----`,
     `EXTENDS ${modelCheck.protocol ?? own}`,
+    `CONSTANT ${NEXT}`,
     `${ROOT_MODULE}_Lab == INSTANCE ${lab.claims}`,
     ...(modelCheck.protocol === undefined ? [] : [`${ROOT_MODULE}_Own == INSTANCE ${own}`]),
     `${ROOT_MODULE}_Small == ${ROOT_MODULE}_Lab!${lab.constraint}`,
@@ -126,6 +134,7 @@ function modelOf(
     specification: { name: `${ROOT_MODULE}.tla`, text: specification.join('\n') },
     config: { name: `${ROOT_MODULE}.cfg`, text: config.join('\n') },
     read: readerOf(submission),
+    nextAlias: NEXT,
   };
 }
 
@@ -209,8 +218,8 @@ export function judgeScenario(
 }
 
 const canShareSearch = (a: ModelCheck, b: ModelCheck) =>
-  a.expect === 'hold' &&
-  b.expect === 'hold' &&
+  a.expect !== 'break' &&
+  b.expect !== 'break' &&
   a.protocol === b.protocol &&
   JSON.stringify(a.constants) === JSON.stringify(b.constants);
 
@@ -242,15 +251,19 @@ function failureOf(
   const finding = outcome.kind === 'found' ? outcome.finding : undefined;
   if (finding?.kind === 'error' || finding?.kind === 'assumption')
     return evaluationFailure(finding, model.variables);
-  if ((finding === undefined) === (expect === 'hold')) return undefined;
+  if ((finding === undefined) === (expect !== 'break')) return undefined;
   const usesSubmittedClaims = modelCheck.claims === undefined;
   if (finding !== undefined) {
     const when = describeWhen(finding);
+    const picture = formatTrace(finding.trace, model.variables);
     const { name } = claims[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Claim;
+    if (expect === 'allow') {
+      const what = `in the last state below, ${evidence}`;
+      return { kind: 'contract', ruleId, rule, evidence: what, picture };
+    }
     const what = usesSubmittedClaims
       ? `: ${name}${formatLocation(finding)} is violated ${when}`
       : `, ${when}`;
-    const picture = formatTrace(finding.trace, model.variables);
     return { kind: 'safety', ruleId, rule, evidence: evidence + what, picture };
   }
   if (!usesSubmittedClaims) {

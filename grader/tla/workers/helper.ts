@@ -1,7 +1,7 @@
 /**
  * The main loop of a helper thread: it compiles the model, and expands the slices that it claims.
  */
-import { loadModel } from '../model.ts';
+import { loadModel, type ModelSources } from '../model.ts';
 import { Evaluator } from '../search/evaluator.ts';
 import { Expander } from '../search/expander.ts';
 import type { SharedValues } from '../search/interner.ts';
@@ -12,9 +12,7 @@ import { type SpeculationResult, Speculator } from './speculation.ts';
 import { WorkQueue } from './work-queue.ts';
 
 /** The sources of a model, as plain data. */
-export interface ModelTexts {
-  readonly specification: Source;
-  readonly config: Source;
+export interface ModelTexts extends Omit<ModelSources, 'read'> {
   readonly modules: ReadonlyMap<string, Source | undefined>;
 }
 

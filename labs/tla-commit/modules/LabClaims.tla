@@ -3,6 +3,9 @@
 \* a specification has to allow the behaviour that they deny.
 EXTENDS LabState
 
+\* The grader puts the next-state relation of the submission in its place.
+CONSTANT LabNext
+
 \* A single transaction has finitely many states, so no bound is needed.
 Small == TRUE
 
@@ -38,4 +41,21 @@ NeverDiesWithSecret == [](~(~alive /\ decision = "committed" /\ told = {}))
 NeverBesideLiving == [](alive => verdict = "none")
 EndsIfOneKnows ==
   (\E p \in Participant : state[p] \in Outcome) ~> (\A p \in Participant : state[p] \in Outcome)
+
+\* Steps that must be possible in every state in which the contract allows them.
+Waiting == {p \in Participant : state[p] = "prepared"}
+Untold == {p \in Waiting : <<p, decision>> \notin told}
+CanVote ==
+  \A p \in Participant, new \in {"prepared", "aborted"} :
+    state[p] = "working" /\ decision = "none" => ENABLED (LabNext /\ state'[p] = new)
+CanDecide ==
+  \A o \in Outcome : alive /\ decision = "none" /\ MayDecide(o) => ENABLED (LabNext /\ decision' = o)
+CanTellOne ==
+  decision \in Outcome /\ Untold = Participant =>
+    ENABLED (LabNext /\ \E p \in Untold : told' = told \union {<<p, decision>>})
+CanDie == alive => ENABLED (LabNext /\ alive' = FALSE)
+CanConclude ==
+  \A o \in Outcome :
+    verdict = "none" /\ Who(o) # {} /\ Waiting # {} /\ (\A p \in Participant : state[p] # "working") =>
+      ENABLED (LabNext /\ verdict' = o)
 =============================================================================

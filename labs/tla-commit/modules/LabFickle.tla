@@ -1,8 +1,10 @@
 ------------------------------ MODULE LabFickle -----------------------------
-\* Wrong: the coordinator takes back a commit that only the client knows of. Each single state looks right.
+\* Wrong: the coordinator takes back a decision, First, that only the client knows of. Each single state looks right.
 EXTENDS LabPhases
 
-TakeBack == decision = "committed" /\ told = {} /\ Decision("aborted")
+CONSTANT First
+
+TakeBack == decision = First /\ told = {} /\ \E o \in Outcome \ {First} : MayDecide(o) /\ Decision(o)
 Next == Work \/ TakeBack
 Spec == Init /\ [][Next]_vars /\ WF_vars(Next)
 =============================================================================

@@ -1,8 +1,8 @@
 ------------------------------ MODULE LabHasty ------------------------------
-\* Wrong: the coordinator commits after one vote. It is lucky, as everybody prepares in the end.
+\* Wrong: the coordinator commits with one vote missing. It is lucky, as everybody prepares in the end.
 EXTENDS LabPhases
 
-Hurry == decision = "none" /\ Who("prepared") # {} /\ Decision("committed")
+Hurry == decision = "none" /\ (\E p \in Participant : Participant \ {p} \subseteq Who("prepared")) /\ Decision("committed")
 Obey(p) == state[p] = "prepared" /\ Learn(p, "committed")
 Next == Hurry \/ \E p \in Participant : Prepare(p) \/ Tell(p) \/ Obey(p)
 Spec == Init /\ [][Next]_vars /\ WF_vars(Next)

@@ -14,6 +14,35 @@ const acceptsCorrectProtocol: ModelCheck = {
   lookAt: 'is anybody harmed here, or has the news just not arrived yet?',
 };
 
+const findsTwoOutcomes = (protocol: string, bug: string): ModelCheck => ({
+  protocol,
+  shownBy: 'Agreement',
+  expect: 'break',
+  ruleId: 'finds-two-outcomes',
+  rule: 'Your claims find a transaction that is both committed and aborted (contract)',
+  evidence: `they accept ${bug}`,
+});
+
+const findsHastyCommit = (participants: readonly string[]): ModelCheck => ({
+  protocol: 'LabHasty',
+  constants: { Participant: `{${participants.map((name) => `"${name}"`).join(', ')}}` },
+  shownBy: 'Unanimous',
+  expect: 'break',
+  ruleId: 'finds-hasty-commit',
+  rule: 'Your claims find a commit while somebody has not prepared (contract)',
+  evidence: `they accept a coordinator that commits with ${participants.length - 1} of ${participants.length} votes`,
+});
+
+const findsSecondDecision = (first: 'committed' | 'aborted'): ModelCheck => ({
+  protocol: 'LabFickle',
+  constants: { First: `"${first}"` },
+  shownBy: 'DecidesOnce',
+  expect: 'break',
+  ruleId: 'finds-second-decision',
+  rule: 'Your claims find a decision that changes (contract)',
+  evidence: `they accept a coordinator that takes back "${first}"`,
+});
+
 export const claims: Part<SpecificationScenario> = {
   id: 'B',
   title: 'Say what it promises',
@@ -26,14 +55,12 @@ export const claims: Part<SpecificationScenario> = {
       lookAt:
         'which two values must never be there at the same time? Does Commit.cfg name the claim?',
       checks: [
-        {
-          protocol: 'LabGivesUp',
-          shownBy: 'Agreement',
-          expect: 'break',
-          ruleId: 'finds-two-outcomes',
-          rule: 'Your claims find a transaction that is both committed and aborted (contract)',
-          evidence: 'they accept a prepared participant that gives up waiting',
-        },
+        findsTwoOutcomes('LabGivesUp', 'a prepared participant that gives up waiting'),
+        findsTwoOutcomes(
+          'LabOptimist',
+          'a participant that commits although the decision is to abort',
+        ),
+        findsTwoOutcomes('LabLeftAlone', 'participants that disagree while nothing is decided'),
         acceptsCorrectProtocol,
       ],
     },
@@ -43,14 +70,8 @@ export const claims: Part<SpecificationScenario> = {
       points: 5,
       lookAt: 'what must be true of every participant once the decision is "committed"?',
       checks: [
-        {
-          protocol: 'LabHasty',
-          shownBy: 'Unanimous',
-          expect: 'break',
-          ruleId: 'finds-hasty-commit',
-          rule: 'Your claims find a commit while somebody has not prepared (contract)',
-          evidence: 'they accept a coordinator that commits after one vote',
-        },
+        findsHastyCommit(['a', 'b']),
+        findsHastyCommit(['a', 'b', 'c']),
         acceptsCorrectProtocol,
       ],
     },
@@ -61,14 +82,8 @@ export const claims: Part<SpecificationScenario> = {
       lookAt:
         'each of these states is fine: can an invariant see what is wrong with the last step?',
       checks: [
-        {
-          protocol: 'LabFickle',
-          shownBy: 'DecidesOnce',
-          expect: 'break',
-          ruleId: 'finds-second-decision',
-          rule: 'Your claims find a decision that changes (contract)',
-          evidence: 'they accept a coordinator that changes its mind',
-        },
+        findsSecondDecision('committed'),
+        findsSecondDecision('aborted'),
         acceptsCorrectProtocol,
       ],
     },

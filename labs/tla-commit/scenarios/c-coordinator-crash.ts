@@ -1,7 +1,14 @@
 /** Part C: the coordinator crashes, and a liveness claim must detect the blocked participants. */
-import type { Part, SpecificationScenario } from 'faultlab';
+import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 
 const constants = { Mortal: 'TRUE' };
+
+/** The ways in which `LabLeavesOne` blocks, by the decision at that time. */
+const NEGLECTS = {
+  none: 'never decides although all are prepared',
+  committed: 'tells its commit to all but one',
+  aborted: 'tells its abort to all but one',
+};
 
 export const coordinatorCrash: Part<SpecificationScenario> = {
   id: 'C',
@@ -58,6 +65,14 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
             'what may be on the disk of the coordinator, for all that this participant knows?',
         },
         {
+          claims: ['CanDie'],
+          constants,
+          expect: 'allow',
+          ruleId: 'always-dies',
+          rule: 'A mortal coordinator can die at any time (contract)',
+          evidence: 'your specification has no such step',
+        },
+        {
           claims: ['ByConstants'],
           expect: 'hold',
           ruleId: 'by-constants',
@@ -81,6 +96,17 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
           evidence: 'they accept a coordinator that dies and is not replaced',
         },
+        ...Object.entries(NEGLECTS).map(
+          ([decision, what]): ModelCheck => ({
+            protocol: 'LabLeavesOne',
+            constants: { Stuck: `"${decision}"` },
+            expect: 'break',
+            ruleId: 'finds-blocking',
+            rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
+            evidence: `they accept a coordinator that ${what}`,
+            lookAt: 'does your claim speak of every participant, whatever the decision is?',
+          }),
+        ),
         {
           protocol: 'LabComesBack',
           constants,

@@ -60,6 +60,16 @@ export const backup: Part<SpecificationScenario> = {
           rule: 'With a backup, all reach an outcome once one participant has (contract)',
           evidence: 'one of them waits',
         },
+        {
+          claims: ['CanConclude'],
+          constants: impatient,
+          expect: 'allow',
+          ruleId: 'always-concludes',
+          rule: 'The backup reaches its verdict from said and the constants alone (contract)',
+          evidence:
+            'yours cannot, although a participant has said an outcome and another one waits',
+          lookAt: 'which variables does Conclude read?',
+        },
       ],
     },
     {

@@ -3,6 +3,9 @@
 \* a specification has to allow the behaviour that they deny.
 EXTENDS LabState
 
+\* The grader puts the next-state relation of the submission in its place.
+CONSTANT LabNext
+
 Small == granted <= 3 /\ Len(writes) <= 3
 
 \* Claims about the submission's writes, leases and fence.
@@ -21,4 +24,14 @@ NeverFromOld == [][writes' # writes => writes'[Len(writes')] = granted]_vars
 
 \* Shows what is wrong where the lock service reuses a number.
 OwnNumber == [](\A c, d \in Client : c # d /\ lease[c] > 0 => lease[c] # lease[d])
+
+\* Steps that must be possible in every state of the model in which the contract allows them.
+IsHarmless(c) == \A i \in 1..Len(writes) : writes[i] <= lease[c]
+CanWriteIf(Allowed(_)) ==
+  \A c \in Client : Small /\ Len(writes) < 3 /\ lease[c] > 0 /\ Allowed(c) =>
+    ENABLED (LabNext /\ writes' = Append(writes, lease[c]))
+HolderCanWrite == CanWriteIf(LAMBDA c : holder = c)
+AllCanWrite == CanWriteIf(LAMBDA c : ~Fenced \/ IsHarmless(c))
+CanExpire ==
+  \A c \in Client : Small /\ granted < 3 /\ holder = c => ENABLED (LabNext /\ holder' # c /\ lease'[c] = lease[c])
 =============================================================================

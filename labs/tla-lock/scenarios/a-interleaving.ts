@@ -23,6 +23,13 @@ const repeatedWrites: SpecificationScenario = {
       rule: 'A write puts the number of the client’s lease behind all earlier ones (contract)',
       evidence: 'your specification changes writes in another way',
     },
+    {
+      claims: ['HolderCanWrite'],
+      expect: 'allow',
+      ruleId: 'holder-always-writes',
+      rule: 'A client that believes to have a lease can write, as often as it likes (contract)',
+      evidence: 'the holder cannot write',
+    },
   ],
 };
 
@@ -45,6 +52,13 @@ const leaseExpiry: SpecificationScenario = {
       ruleId: 'new-number',
       rule: 'Each lease has the next number, and granted counts them all (contract)',
       evidence: 'your specification breaks that',
+    },
+    {
+      claims: ['CanExpire'],
+      expect: 'allow',
+      ruleId: 'always-expires',
+      rule: 'The lock service can end a lease at any time, and its holder does not learn of it (contract)',
+      evidence: 'your specification has no such step',
     },
   ],
 };
@@ -69,6 +83,13 @@ const staleHolderWrites: SpecificationScenario = {
       rule: 'Where Fenced is FALSE, the storage accepts every write (contract)',
       evidence: 'your storage takes no lower number after a higher one',
       lookAt: 'what in Write(c) may refuse a write only where Fenced is TRUE?',
+    },
+    {
+      claims: ['AllCanWrite'],
+      expect: 'allow',
+      ruleId: 'believers-always-write',
+      rule: 'Where Fenced is FALSE, a client that believes to have a lease can write (contract)',
+      evidence: 'such a client cannot write',
     },
   ],
 };

@@ -46,6 +46,9 @@ const duplicateNumber: SpecificationScenario = {
   ],
 };
 
+/** All sequences of the model in which the last write is late, and no other. */
+const LATE_WRITES = ['21', '31', '32', '121', '131', '132', '221', '231', '232', '331', '332'];
+
 const lateWriteAnywhere: SpecificationScenario = {
   id: 'B3',
   title: 'your invariants find a late write wherever it is in the order',
@@ -62,6 +65,17 @@ const lateWriteAnywhere: SpecificationScenario = {
       rule: 'Your invariants find a late write, however many writes came before (contract)',
       evidence: 'they accept a fence that forgets what it has seen in a restart',
     },
+    ...LATE_WRITES.map(
+      (digits): ModelCheck => ({
+        protocol: 'LabOneLate',
+        constants: { ...constants, Late: digits },
+        expect: 'break',
+        shownBy: 'NoLateWrite',
+        ruleId: 'finds-every-late-write',
+        rule: 'Your invariants find a late write, however many writes came before (contract)',
+        evidence: `they accept the writes <<${[...digits].join(', ')}>>`,
+      }),
+    ),
     acceptsCorrectProtocol,
   ],
 };

@@ -53,6 +53,15 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
       evidence: 'no behaviour of your specification has two writes with one lease',
       lookAt: 'is a number that the storage has seen before too old?',
     },
+    {
+      claims: ['AllCanWrite'],
+      constants,
+      expect: 'allow',
+      ruleId: 'refuses-late-only',
+      rule: 'The fence refuses the writes that would do harm, and no others (contract)',
+      evidence: 'yours refuses a client whose number is as high as any in writes',
+      lookAt: 'what does the fence demand besides the comparison of numbers?',
+    },
   ],
 };
 

@@ -3,6 +3,9 @@
 \* a specification has to allow the behaviour that they deny.
 EXTENDS LabState
 
+\* The grader puts the next-state relation of the submission in its place.
+CONSTANT LabNext
+
 \* Elections are explored in full where there are no logs. With logs, a and b campaign in turns. With more than two
 \* terms, c also casts each deciding vote, and a or b is not restarted in a term of its own. That leaves a hundredth
 \* of the states, and Figure 8 is among them.
@@ -56,4 +59,20 @@ NeverForLonger ==
   [][\A n, c \in Node : Votes(n, c) => ~(log[c] = <<1, 1>> /\ log[n] = <<1>>)]_vars
 NeverCommits == [](\A l \in Leaders, n \in Node : commit[l] <= Len(log[n]))
 NeverCommitsOld == [](\A l \in Leaders : commit[l] > 0 => At(log[l], 1) = term[l])
+
+\* Steps that must be possible in every state of the model in which the contract allows them. Each names only the
+\* effect that matters, so a step may do more: adopt a term, take further entries, commit further.
+CanVote ==
+  \A n, c \in Node :
+    role[c] = "candidate" /\ term[n] = term[c] /\ votedFor[n] = "nobody" /\ IsUpToDate(EndOf(c), EndOf(n)) =>
+      ENABLED (LabNext /\ votedFor'[n] = c)
+CanWin == \A c \in Node : role[c] = "candidate" /\ IsElected(c) => ENABLED (LabNext /\ role'[c] = "leader")
+CanCopy ==
+  \A n \in Node, l \in Leaders : \A i \in 1..Len(log[l]) :
+    /\ role[n] = "follower" /\ term[n] = term[l]
+    /\ At(log[n], i - 1) = At(log[l], i - 1) /\ At(log[n], i) # log[l][i]
+    => ENABLED (LabNext /\ At(log'[n], i) = log[l][i])
+CanCommit ==
+  \A l \in Leaders : \A i \in commit[l] + 1..Len(log[l]) :
+    IsCopied(l, i) /\ (OwnTermOnly => log[l][i] = term[l]) => ENABLED (LabNext /\ commit'[l] >= i)
 =============================================================================

@@ -1,8 +1,11 @@
 ----------------------------- MODULE LabTwoVotes ----------------------------
-\* Wrong: a follower votes for whoever asks.
+\* Wrong: in the term Term, a follower votes for whoever asks.
 EXTENDS LabSteps
 
+CONSTANT Term
+
 VoteAgain(n, c) ==
-  role[n] = "follower" /\ role[c] = "candidate" /\ term[c] = term[n] /\ Turns(n, term[n], c, "follower")
+  /\ role[n] = "follower" /\ role[c] = "candidate" /\ term[c] = Term /\ term[n] = Term
+  /\ Turns(n, term[n], c, "follower")
 Next == Elections \/ \E n, c \in Node : VoteAgain(n, c)
 =============================================================================

@@ -1,5 +1,5 @@
 /** Part A: elections among nodes without logs, in which anybody may campaign at any time. */
-import type { Part, SpecificationScenario } from 'faultlab';
+import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 
 const constants = { MaxLog: '0' };
 
@@ -49,6 +49,24 @@ export const elections: Part<SpecificationScenario> = {
           evidence: 'a node leads without that',
         },
         {
+          claims: ['CanVote'],
+          constants,
+          expect: 'allow',
+          ruleId: 'always-votes',
+          rule: 'A node that has not voted can vote for a candidate of its term (contract)',
+          evidence: 'your specification has no such step',
+          lookAt: 'what does Vote demand that the contract does not?',
+        },
+        {
+          claims: ['CanWin'],
+          constants,
+          expect: 'allow',
+          ruleId: 'always-wins',
+          rule: 'A candidate with a majority of the votes of its term can become leader (contract)',
+          evidence: 'your specification has no such step',
+          lookAt: 'what does Win demand that the candidate cannot know?',
+        },
+        {
           claims: ['NeverTwoLeaders'],
           constants,
           expect: 'break',
@@ -65,15 +83,17 @@ export const elections: Part<SpecificationScenario> = {
       points: 5,
       lookAt: 'when are two leaders one too many? Does Raft.cfg name the invariant?',
       checks: [
-        {
-          protocol: 'LabTwoVotes',
-          shownBy: 'ElectionSafety',
-          constants,
-          expect: 'break',
-          ruleId: 'finds-two-leaders',
-          rule: 'Your invariants find two leaders of one term (contract)',
-          evidence: 'they accept nodes that vote twice',
-        },
+        ...['1', '2'].map(
+          (term): ModelCheck => ({
+            protocol: 'LabTwoVotes',
+            shownBy: 'ElectionSafety',
+            constants: { ...constants, Term: term },
+            expect: 'break',
+            ruleId: 'finds-two-leaders',
+            rule: 'Your invariants find two leaders of one term (contract)',
+            evidence: `they accept nodes that vote twice in term ${term}`,
+          }),
+        ),
         {
           protocol: 'LabRaft',
           constants,

@@ -57,6 +57,13 @@ export const logs: Part<SpecificationScenario> = {
           rule: 'A follower can replace entries that conflict with its leader (contract)',
           evidence: 'yours never replaces <<1, 1>> by what the leader of term 2 has',
         },
+        {
+          claims: ['CanCopy'],
+          expect: 'allow',
+          ruleId: 'always-copies',
+          rule: 'A follower can take entry i from the leader of its term if their logs agree at i - 1 (contract)',
+          evidence: 'your specification has no such step',
+        },
       ],
     },
     {
@@ -88,6 +95,14 @@ export const logs: Part<SpecificationScenario> = {
           ruleId: 'votes-for-later',
           rule: 'A node can vote for a shorter log whose last term is later (contract)',
           evidence: 'yours never does',
+        },
+        {
+          claims: ['CanVote'],
+          constants,
+          expect: 'allow',
+          ruleId: 'always-votes-by-log',
+          rule: 'A node can vote for a log that is at least as up to date as its own (contract)',
+          evidence: 'your specification has no such step',
         },
       ],
     },

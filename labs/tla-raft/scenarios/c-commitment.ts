@@ -44,6 +44,14 @@ export const commitment: Part<SpecificationScenario> = {
           evidence: 'your specification is more careful, so the checker has nothing to find',
           lookAt: 'does the rule of §5.4.2 count only where OwnTermOnly is TRUE?',
         },
+        {
+          claims: ['CanCommit'],
+          constants: countsAnyTerm,
+          expect: 'allow',
+          ruleId: 'always-commits',
+          rule: 'A leader can commit an entry that a majority in its term has (contract)',
+          evidence: 'your specification has no such step',
+        },
       ],
     },
     {
@@ -99,6 +107,13 @@ export const commitment: Part<SpecificationScenario> = {
           ruleId: 'commits-own-term',
           rule: 'With OwnTermOnly, a leader counts copies only of entries of its own term (contract)',
           evidence: 'it counts those of an older one',
+        },
+        {
+          claims: ['CanCommit'],
+          expect: 'allow',
+          ruleId: 'always-commits-own-term',
+          rule: 'With OwnTermOnly, a leader can commit an entry of its term that a majority in its term has (contract)',
+          evidence: 'your specification has no such step',
         },
       ],
     },

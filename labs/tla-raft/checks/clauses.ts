@@ -1,0 +1,110 @@
+/** The contract, from which the handout is generated. */
+import type { Clause } from 'faultlab';
+
+const ELECTIONS = 'In elections';
+const LOG = 'In the log';
+const COMMITMENT = 'In commitment';
+const MISTAKES = 'For the mistakes of part D';
+const INVARIANTS =
+  'Your invariants, which `Raft.cfg` names, in protocols of the grader (`Lab….tla`)';
+
+export const clauses: readonly Clause[] = [
+  {
+    id: 'votes-in-term',
+    when: ELECTIONS,
+    text: 'A node votes for a candidate of its own term.',
+    rules: ['votes-in-term', 'always-votes'],
+  },
+  {
+    id: 'one-vote',
+    when: ELECTIONS,
+    text: 'A vote stays for as long as the term, and a term never goes back.',
+  },
+  {
+    id: 'votes-by-log',
+    when: ELECTIONS,
+    text: 'It votes only for a log that is at least as up to date as its own. The later last term wins. If the last terms are equal, the candidate’s log must be at least as long.',
+    rules: ['votes-by-log', 'votes-for-longer', 'votes-for-later', 'always-votes-by-log'],
+  },
+  {
+    id: 'wins-by-majority',
+    when: ELECTIONS,
+    text: 'A candidate becomes leader with a majority of the votes of its term.',
+    rules: ['can-win', 'wins-by-majority', 'always-wins'],
+  },
+  {
+    id: 'old-leader-stays',
+    when: ELECTIONS,
+    text: 'An old leader does not learn of that.',
+  },
+  {
+    id: 'follows-leader',
+    when: LOG,
+    text: 'A follower takes entry `i` from the leader of its term if their logs agree at `i - 1`. The leader may have more entries by then, and it only appends.',
+    rules: ['can-copy', 'copies-one', 'follows-leader', 'always-copies'],
+  },
+  {
+    id: 'can-replace',
+    when: LOG,
+    text: 'If the follower has another entry at `i`, it removes that and all behind it.',
+  },
+  {
+    id: 'cuts-conflicts-only',
+    when: LOG,
+    text: 'If it has the same, its log stays.',
+  },
+  {
+    id: 'commits-by-majority',
+    when: COMMITMENT,
+    text: 'A leader raises its `commit` to `i` if a majority of nodes are in its term and have its entry `i`. Only a restart lowers `commit`.',
+    rules: ['can-commit', 'commits-by-majority', 'always-commits'],
+  },
+  {
+    id: 'commits-old-below-new',
+    when: COMMITMENT,
+    text: 'That commits all entries before `i`, too.',
+    rules: ['commits-old-below-new', 'always-commits-own-term'],
+  },
+  {
+    id: 'commits-own-term',
+    when: COMMITMENT,
+    text: 'With `OwnTermOnly`, entry `i` must be of the leader’s term.',
+    rules: ['commits-own-term', 'leader-completeness'],
+  },
+  {
+    id: 'counts-any-term',
+    when: COMMITMENT,
+    text: 'Without, it can be of any term.',
+  },
+  {
+    id: 'mistake-does-harm',
+    when: MISTAKES,
+    text: 'Each can happen if `Mistake` names it.',
+  },
+  {
+    id: 'one-mistake-only',
+    when: MISTAKES,
+    text: 'It breaks no other rule than its own.',
+  },
+  {
+    id: 'accepts-right',
+    when: INVARIANTS,
+    text: 'They hold in Raft.',
+    rules: ['accepts-elections', 'accepts-logs', 'accepts-commits'],
+  },
+  {
+    id: 'finds-two-leaders',
+    when: INVARIANTS,
+    text: 'They find two leaders of one term.',
+  },
+  {
+    id: 'finds-mismatch',
+    when: INVARIANTS,
+    text: 'They find logs that agree in an entry and differ before it.',
+  },
+  {
+    id: 'finds-lost-entry',
+    when: INVARIANTS,
+    text: 'They find the loss of a committed entry.',
+  },
+];
