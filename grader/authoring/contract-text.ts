@@ -6,7 +6,6 @@ import type { Clause } from '../lab/clause.ts';
 import { type Envelope, type FaultKind, type FaultLimits, faultKindsOf } from '../lab/envelope.ts';
 import { isSimulated, type Lab } from '../lab/lab.ts';
 import { wrap } from '../results/text.ts';
-import type { NodeCounts } from '../sim/names.ts';
 
 export const CONTRACT_MARKERS = ['<!-- generated: contract -->', '<!-- end -->'] as const;
 
@@ -43,13 +42,12 @@ function section(heading: string, items: readonly string[]): string {
 
 function envelopeItems(envelope: Envelope): string[] {
   const { inputs, inputLabels = {}, longestFaultMs, areFaultsBounded } = envelope;
-  const sizes = [...new Set(envelope.sizes.map((size) => describeSize(size, envelope)))];
   const duration = areFaultsBounded
     ? `All faults are over ${formatMs(longestFaultMs)} after the first began.`
     : `Most faults end within ${formatMs(longestFaultMs)}, but a crash, a pause or a cut may last for any time.`;
   const faults = faultKindsOf(envelope).map((kind) => describeFault(kind, envelope));
   return [
-    `It runs ${sizes.join('; ')}.`,
+    `It runs ${describeSizes(envelope)}.`,
     ...(faults.length === 0 ? [] : [faults.join(' '), `Faults overlap. ${duration}`]),
     ...Object.entries(inputLabels).map(
       ([name, label]) => `${label}: ${describeValues(inputs[name] ?? [])}.`,
@@ -61,10 +59,18 @@ const DEFAULT_ROLES: Readonly<Record<string, string>> = { n: 'node', c: 'client'
 
 const roleOf = (kind: string, { roles }: Envelope) => roles?.[kind] ?? DEFAULT_ROLES[kind] ?? kind;
 
-/** `3 acceptors and 1 replica` */
-function describeSize(size: NodeCounts, envelope: Envelope): string {
-  const counts = Object.entries(typeof size === 'number' ? { n: size } : size);
-  return list(counts.map(([kind, n]) => `${n} ${roleOf(kind, envelope)}${n === 1 ? '' : 's'}`));
+/** `3 to 5 acceptors, up to 2 proposers and 1 tester` */
+function describeSizes(envelope: Envelope): string {
+  const sizes = envelope.sizes.map((size) => (typeof size === 'number' ? { n: size } : size));
+  const kinds = [...new Set(sizes.flatMap((size) => Object.keys(size)))];
+  return list(
+    kinds.map((kind) => {
+      const counts = sizes.map((size) => size[kind] ?? 0);
+      const [min, max] = [Math.min(...counts), Math.max(...counts)];
+      const range = min === max ? max : min === 0 ? `up to ${max}` : `${min} to ${max}`;
+      return `${range} ${roleOf(kind, envelope)}${max === 1 ? '' : 's'}`;
+    }),
+  );
 }
 
 /** `nodes` names the nodes that the fault hits, and `messages` the messages. */

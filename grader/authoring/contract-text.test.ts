@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import type { SimulatedLab } from '../lab/lab.ts';
+import { emptyLab } from '../testing/run.ts';
+import { contractText, withContract } from './contract-text.ts';
+
+const CONNECTED = 'While a majority is connected';
+
+const lab: SimulatedLab = {
+  ...emptyLab(),
+  envelope: {
+    sizes: [{ a: 3, c: 1 }, { a: 5 }],
+    roles: { a: 'acceptor' },
+    faults: { crash: { of: ['a'] }, delay: { maxMs: 1500 } },
+    longestFaultMs: 10_000,
+    areFaultsBounded: true,
+    inputs: { bytes: [0, 10, 2000], level: ['one', 'one', 'all'], key: [1, 2] },
+    inputLabels: { bytes: 'Bytes in a value', level: 'Levels' },
+  },
+  clauses: [
+    { id: 'decides', when: CONNECTED, text: 'A value is chosen within 5 s.' },
+    { id: 'agreement', text: 'At most one value is chosen, even for $& dollars.' },
+    { id: 'learns', when: CONNECTED, text: 'All learn it.' },
+  ],
+};
+
+test('the contract states the envelope, and the clauses by precondition', () => {
+  expect(contractText(lab)).toMatchInlineSnapshot(`
+    "**What the grader does:**
+
+    - It runs 3 to 5 acceptors and up to 1 client.
+    - Acceptors crash at any point, and restart. Messages are up to 1.5 s late, and out of order.
+    - Faults overlap. All faults are over 10 s after the first began.
+    - Bytes in a value: 0 to 2,000.
+    - Levels: one, all.
+
+    **While a majority is connected:**
+
+    - A value is chosen within 5 s.
+    - All learn it.
+
+    **Always:**
+
+    - At most one value is chosen, even for $& dollars."
+  `);
+});
+
+test('only the generated block of a handout is rewritten, with the line ends that it has', () => {
+  const handout = '# Lab\r\n<!-- generated: contract -->\r\nold\r\n<!-- end -->\r\nMore\r\n';
+  const updated = withContract(handout, lab) ?? '';
+  expect(updated).toMatch(/^# Lab\r\n<!-- generated: contract -->\r\n.*<!-- end -->\r\nMore\r\n$/s);
+  expect(updated).toContain('for $& dollars');
+  expect(updated).not.toMatch(/old|[^\r]\n/);
+  expect(withContract(updated, lab)).toBe(updated);
+  expect(withContract('# Lab\n', lab)).toBeUndefined();
+});
