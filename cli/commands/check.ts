@@ -39,10 +39,39 @@ export const command = defineCommand({
     },
     matrix: { type: 'flag', help: 'only show which scenario finds which planted bug' },
     update: { type: 'flag', help: 'first rewrite the contract in the handout from its clauses' },
+    mutate: { type: 'flag', help: 'only show which mechanical mutants pass lab test' },
+    program: {
+      type: 'texts',
+      value: 'names',
+      help: 'mutate these: reference, or an alternative (default: the reference and the first)',
+    },
+    file: { type: 'texts', value: 'names', help: 'mutate only these files of the solution' },
+    firstSeeds: {
+      type: 'count',
+      value: 'count',
+      min: 1,
+      help: 'run mutants with only so many seeds of each scenario, for a first look',
+    },
+    skipKilled: { type: 'flag', help: 'leave out the mutants that were killed last time' },
+    recheck: { type: 'flag', help: 'also run the mutants that survivors.txt explains' },
   },
-  async run(ui, { lab: slug, seeds, matrix, update }) {
+  async run(ui, { lab: slug, seeds, matrix, update, mutate, ...mutation }) {
     requireInstructorCopy('lab check');
     const entry = findLab(slug);
+    if (mutate && (matrix || update)) {
+      const what = `--mutate does not go with ${matrix ? '--matrix' : '--update'}`;
+      throw new UsageError({ what, todo: 'run one after the other' });
+    }
+    if (mutate) {
+      // The parser of TypeScript is slow to load.
+      const { checkMutation } = await import('./check-mutation.ts');
+      return checkMutation(ui, await entry.load(), mutation);
+    }
+    const { program, file, firstSeeds, skipKilled, recheck } = mutation;
+    if (program?.length || file?.length || firstSeeds || skipKilled || recheck) {
+      const what = '--program, --file, --first-seeds, --skip-killed and --recheck choose mutants';
+      throw new UsageError({ what, todo: 'add --mutate' });
+    }
     if (matrix) return printMatrix(ui, await entry.load(), await entry.mutants());
     const types = await typeProblems(slug);
     // Types are checked before the lab is loaded, because the compiler's errors are clearer than a

@@ -3,15 +3,13 @@
  * and the soundness check (no variant may). Use it only for trusted code: each worker process
  * runs many submissions, without the isolation that grading provides.
  */
-import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { asSimulated, findScenario } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import type { Mutant } from '../lab/mutant.ts';
-import { BULK_WORKER_FILE, solutionFolder } from '../os/paths.ts';
-import { WorkerProcess } from '../os/worker-process.ts';
-import { SIMULATION_FLAGS } from '../realm/flags.ts';
+import { solutionFolder } from '../os/paths.ts';
 import { openSession } from '../runners/simulation/open.ts';
+import { runInPool } from './bulk-pool.ts';
 
 export interface BadSeed {
   readonly seed: number;
@@ -68,8 +66,7 @@ export async function runTask(task: BulkTask): Promise<ScenarioOutcome[]> {
 }
 
 /** The outcomes of a task whose worker process died. */
-function lostOutcomes({ scenarios }: BulkTask, cause: string): ScenarioOutcome[] {
-  const evidence = `the process that ran it ended with ${cause}`;
+function lostOutcomes({ scenarios }: BulkTask, evidence: string): ScenarioOutcome[] {
   return scenarios.map(({ id, seeds, firstSeed: seed = 1 }) => {
     const failure: BadSeed = { seed, verdict: 'undecided', ruleId: 'process-ended', evidence };
     return { scenario: id, seeds, failures: [failure] };
@@ -84,25 +81,10 @@ export async function runTasks<T extends BulkTask>(
   tasks: readonly T[],
   onDone: (task: T, outcomes: readonly ScenarioOutcome[]) => void,
 ): Promise<void> {
-  const queue = tasks.values();
-  const drainQueue = async () => {
-    const worker = new WorkerProcess<BulkTask, ScenarioOutcome[]>({
-      file: BULK_WORKER_FILE,
-      execArgv: ['--enable-source-maps', ...SIMULATION_FLAGS],
-    });
-    try {
-      for (const task of queue) {
-        const outcome = await worker.run(task);
-        if (outcome.type === 'error') throw new Error(outcome.stack);
-        onDone(
-          task,
-          outcome.type === 'result' ? outcome.result : lostOutcomes(task, outcome.cause),
-        );
-      }
-    } finally {
-      worker.kill();
-    }
-  };
-  const workerCount = Math.min(tasks.length, availableParallelism());
-  await Promise.all(Array.from({ length: workerCount }, drainQueue));
+  await runInPool<T, BulkTask, ScenarioOutcome[]>({
+    items: tasks,
+    jobOf: (task) => task,
+    onDone: (task, outcome) =>
+      onDone(task, 'result' in outcome ? outcome.result : lostOutcomes(task, outcome.lost)),
+  });
 }

@@ -1,5 +1,9 @@
-/** The entry point of the worker processes of `bulk-runs.ts`. */
+/** The entry point of the worker processes of `bulk-pool.ts`. */
 import { serveProcessJobs } from '../os/worker-process.ts';
-import { runTask } from './bulk-runs.ts';
+import { type BulkTask, runTask } from './bulk-runs.ts';
+import { type BaselineJob, type MutantJob, runBaseline, runMutant } from './mutation/jobs.ts';
 
-serveProcessJobs(runTask);
+serveProcessJobs<BulkTask | BaselineJob | MutantJob, unknown>((job) => {
+  if (!('type' in job)) return runTask(job);
+  return job.type === 'baseline' ? runBaseline(job) : runMutant(job);
+});

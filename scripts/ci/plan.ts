@@ -1,5 +1,8 @@
 /** The jobs of CI: those of every run, and the deep suites. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { isOnServers, isSimulated, type Lab, type ServerLab } from '../../grader/lab/lab.ts';
+import { ROOT } from '../../grader/os/root.ts';
 import type { Job, Suite } from './job.ts';
 
 const npm = (script: string, args = '') => `npm run --silent ${script} -- ${args}`.trim();
@@ -81,6 +84,7 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
     ),
     ...simulated.filter(({ hunts }) => hunts !== undefined).map(huntSuite),
     ...simulated.map(mutantSuite),
+    ...simulated.filter((lab) => existsSync(join(ROOT, survivorsOf(lab)))).map(mutationSuite),
     ...onServers.map(serverSuite('mutants', 'skeleton,no-op,mutants')),
     ...backendSuites(onServers),
     ...graderSuites(),
@@ -135,6 +139,18 @@ function mutantSuite({ slug }: Lab): Suite {
     command: npm('mutants', `--lab ${slug} --kills`),
     lane: 'cpu',
     inputs: { labs: [slug], paths: ['scripts/verify/kill-matrix.ts'] },
+  };
+}
+
+const survivorsOf = ({ slug }: Lab) => `solutions/${slug}/survivors.txt`;
+
+function mutationSuite(lab: Lab): Suite {
+  const tool = ['grader/authoring/mutation', 'cli/commands/check-mutation.ts'];
+  return {
+    name: `${lab.slug}:mutation`,
+    command: `npx lab check ${lab.slug} --mutate`,
+    lane: 'cpu',
+    inputs: { labs: [lab.slug], paths: [survivorsOf(lab), ...tool] },
   };
 }
 

@@ -1,0 +1,185 @@
+/** `lab check <lab> --mutate`: chooses the mutants, and compares survivors with `survivors.txt`. */
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { KillCache } from '../../grader/authoring/mutation/kill-cache.ts';
+import {
+  BaselineError,
+  type MutationResult,
+  mutate,
+} from '../../grader/authoring/mutation/mutate.ts';
+import {
+  type Mutation,
+  mutationsOf,
+  type SourceFile,
+} from '../../grader/authoring/mutation/mutations.ts';
+import { type Program, programsOf } from '../../grader/authoring/mutation/programs.ts';
+import {
+  parseSurvivors,
+  type SurvivorEntry,
+  SurvivorsSyntaxError,
+} from '../../grader/authoring/mutation/survivors.ts';
+import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { readText } from '../../grader/os/files.ts';
+import { wrap } from '../../grader/results/text.ts';
+import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { StatusLine } from '../terminal/progress.ts';
+import type { Ui } from '../terminal/ui.ts';
+import { requireSolution } from '../workspace/root.ts';
+
+export interface MutationOptions {
+  readonly program?: readonly string[];
+  readonly file?: readonly string[];
+  readonly firstSeeds?: number;
+  readonly skipKilled?: boolean;
+  readonly recheck?: boolean;
+}
+
+/** The reference and the first alternative. */
+const DEFAULT_PROGRAM_COUNT = 2;
+
+/** Returns 1 if a survivor is not explained, an entry is stale, or a program does not pass. */
+export async function checkMutation(ui: Ui, lab: Lab, options: MutationOptions): Promise<number> {
+  try {
+    return await runAndReport(ui, lab, options);
+  } catch (error) {
+    if (!(error instanceof BaselineError || error instanceof SubmissionProblems)) throw error;
+    ui.out(...wrap(error.message, 80), '', 'Mutants are run once the solution passes.');
+    return 1;
+  }
+}
+
+async function runAndReport(ui: Ui, lab: Lab, options: MutationOptions): Promise<number> {
+  if (!isSimulated(lab)) {
+    const what = `--mutate needs a lab in the simulation, and ${lab.slug} is none`;
+    throw new UsageError({ what, todo: `${ui.command} check ${lab.slug} --matrix` });
+  }
+  const path = relative('.', join(requireSolution(lab.slug), 'survivors.txt'));
+  const entries = readSurvivors(path);
+  const explained = new Set(entries.map(({ key }) => key));
+  const programs = await programsOf(lab);
+  const cache = new KillCache(lab.slug);
+  const results: MutationResult[] = [];
+  for (const program of selectPrograms(programs, options)) {
+    const all = program.files.flatMap(mutationsIn);
+    const open = all.filter(({ key }) => options.recheck || !explained.has(key));
+    const mutations = open.filter(({ key }) => !(options.skipKilled && cache.killerOf(key)));
+    const own: MutationResult[] = [];
+    const status = new StatusLine();
+    const onResult = (result: MutationResult) => {
+      own.push(result);
+      const survivorCount = own.filter(isSurvivor).length;
+      status.show(() => `${own.length}/${mutations.length} mutants, ${survivorCount} not killed`);
+    };
+    ui.err(`${lab.title}, ${program.name}: ${mutations.length} mutants to run`);
+    await mutate({ lab, program, mutations, cache, seedsMax: options.firstSeeds, onResult });
+    status.clear();
+    const survivors = own.filter(isSurvivor);
+    const unexplained = survivors.filter(({ mutation }) => !explained.has(mutation.key));
+    const counts = {
+      killed: own.filter(({ outcome }) => outcome.verdict === 'killed').length,
+      'killed last time': open.length - mutations.length,
+      'do not compile': own.filter(({ outcome }) => outcome.verdict === 'invalid').length,
+      explained: all.length - open.length + survivors.length - unexplained.length,
+      unexplained: unexplained.length,
+    };
+    const words = Object.entries(counts).flatMap(([what, n]) => (n > 0 ? `${n} ${what}` : []));
+    ui.out([`${program.name}: ${all.length} mutants`, ...words].join(', '));
+    unexplained.sort((a, b) => all.indexOf(a.mutation) - all.indexOf(b.mutation));
+    if (unexplained.length > 0) ui.out('', ...unexplained.flatMap(survivorLines), '');
+    results.push(...own);
+  }
+
+  const stale = staleLines(entries, programs, results).map((line) => `${path}:${line}`);
+  const isExplained = results.filter(isSurvivor).every((r) => explained.has(r.mutation.key));
+  const advice = [
+    isExplained
+      ? []
+      : `Add a check that kills each mutant above, or paste its line into ${path}, below a line that says why it is harmless.`,
+    isExplained || options.firstSeeds === undefined
+      ? []
+      : 'Later seeds may kill some: run again without --first-seeds.',
+    stale.length === 0 ? [] : 'Remove the stale entries.',
+  ].flat();
+  ui.out(...stale, ...wrap(advice.join(' ') || 'Every mutant is killed or explained.', 80));
+  return advice.length === 0 ? 0 : 1;
+}
+
+const isSurvivor = ({ outcome: { verdict } }: MutationResult) =>
+  verdict !== 'killed' && verdict !== 'invalid';
+
+/** A comment with the location, and the entry for `survivors.txt`. */
+function survivorLines({ mutation: { file, line, key }, outcome }: MutationResult): string[] {
+  let note = outcome.verdict === 'unreached' ? ', which no run reaches' : '';
+  if (outcome.verdict === 'undecided') note = `, undecided: ${outcome.why.split('\n')[0]}`;
+  return [`  # ${file.name}:${line}${note}`, `  ${key}`];
+}
+
+/** The entries that explain nothing, each after its line number. */
+function staleLines(
+  entries: readonly SurvivorEntry[],
+  programs: readonly Program[],
+  results: readonly MutationResult[],
+): string[] {
+  const listedFiles = new Set(entries.map(({ file }) => file));
+  const files = programs.flatMap(({ files }) => files).filter(({ name }) => listedFiles.has(name));
+  const keys = new Set(files.flatMap(mutationsIn).map(({ key }) => key));
+  const outcomes = new Map(results.map(({ mutation, outcome }) => [mutation.key, outcome]));
+  return entries.flatMap(({ key, line }) => {
+    const outcome = outcomes.get(key);
+    if (!keys.has(key)) return `${line}: stale, there is no such mutant: ${key}`;
+    if (outcome?.verdict !== 'killed') return [];
+    return `${line}: stale, ${outcome.by.scenario} kills it: ${key}`;
+  });
+}
+
+/** @throws {UsageError} when the file does not parse */
+function mutationsIn(file: SourceFile): Mutation[] {
+  try {
+    return mutationsOf(file);
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    const what = `${file.name} has syntax that --mutate cannot read: ${error.message}`;
+    throw new UsageError({ what, todo: 'write it another way, or choose other files with --file' });
+  }
+}
+
+/** @throws {UsageError} when the file is malformed */
+function readSurvivors(path: string): SurvivorEntry[] {
+  try {
+    return existsSync(path) ? parseSurvivors(readText(path)) : [];
+  } catch (error) {
+    if (!(error instanceof SurvivorsSyntaxError)) throw error;
+    throw new UsageError({
+      what: `${path}:${error.line}: ${error.message}`,
+      todo: 'write a reason on one line, and its survivors indented directly below it',
+    });
+  }
+}
+
+/** The chosen programs, each with only the chosen files. `--file` alone looks in all programs. */
+function selectPrograms(all: readonly Program[], options: MutationOptions): Program[] {
+  const names = chosenNames('program', options.program, all);
+  const byDefault = options.file?.length ? all : all.slice(0, DEFAULT_PROGRAM_COUNT);
+  const programs = names.length === 0 ? byDefault : all.filter(({ name }) => names.includes(name));
+  const allFiles = programs.flatMap(({ files }) => files);
+  const files = chosenNames('file', options.file, allFiles);
+  if (files.length === 0) return [...programs];
+  return programs
+    .map((program) => ({ ...program, files: program.files.filter((f) => files.includes(f.name)) }))
+    .filter((program) => program.files.length > 0);
+}
+
+/** @throws {UsageError} when a name is not that of a candidate */
+function chosenNames(
+  option: string,
+  values: readonly string[] | undefined,
+  candidates: readonly { readonly name: string }[],
+): string[] {
+  const allowed = candidates.map(({ name }) => name);
+  const names = (values ?? []).flatMap((value) => value.split(','));
+  const value = names.find((name) => !allowed.includes(name));
+  if (value === undefined) return names;
+  const what = `there is no ${option} ${JSON.stringify(value)} to mutate`;
+  throw new UsageError({ what, value, allowed, todo: `give --${option} one of these` });
+}

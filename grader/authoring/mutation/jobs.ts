@@ -1,0 +1,146 @@
+/** What a worker process does for mutation testing: the runs of one program, or of one mutant. */
+import { SimCluster } from '../../cluster/cluster.ts';
+import { asSimulated, findScenario, type SimulatedLab } from '../../lab/lab.ts';
+import { loadLab } from '../../lab/load.ts';
+import type { Mutant } from '../../lab/mutant.ts';
+import type { Scenario } from '../../lab/scenario.ts';
+import { solutionFolder } from '../../os/paths.ts';
+import { openSession } from '../../runners/simulation/open.ts';
+import type { SimulationSession } from '../../runners/simulation/session.ts';
+import { SubmissionProblems } from '../../submission/load.ts';
+import { probesIn } from './coverage.ts';
+
+export interface Run {
+  readonly scenario: string;
+  readonly seed: number;
+}
+
+export const nameOfRun = ({ scenario, seed }: Run): string => `${scenario} with seed ${seed}`;
+
+export interface BaselineJob {
+  readonly type: 'baseline';
+  readonly lab: string;
+  readonly edit: Mutant['edit'];
+  /** Further edits, which add the probes of `coverage.ts`. */
+  readonly probes: Mutant['edit'];
+  readonly runs: readonly Run[];
+}
+
+/** A run of the unmutated program. */
+export interface BaselineRun extends Run {
+  readonly events: number;
+  readonly cpuMs: number;
+  /** The indexes of the mutations that it reaches; undefined if that is not known. */
+  readonly reached: readonly number[] | undefined;
+  /** Why it did not pass. */
+  readonly problem: string | undefined;
+}
+
+export interface MutantJob {
+  readonly type: 'mutant';
+  readonly lab: string;
+  readonly edit: Mutant['edit'];
+  /** The runs to try, in this order, until one fails. */
+  readonly runs: readonly Run[];
+  readonly runTimeoutMs: number;
+}
+
+export type MutantOutcome =
+  | { readonly verdict: 'killed'; readonly by: Run }
+  | { readonly verdict: 'survived' }
+  | { readonly verdict: 'undecided'; readonly why: string }
+  /** The mutant does not compile. */
+  | { readonly verdict: 'invalid' };
+
+function scenarioOf(lab: SimulatedLab, { scenario: id }: Run): Scenario {
+  const scenario = findScenario(lab, id);
+  if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
+  return scenario;
+}
+
+/** Opens the reference with edits; undefined if it does not compile then. */
+function tryToOpen(
+  lab: SimulatedLab,
+  options: Parameters<typeof openSession>[2],
+): Promise<SimulationSession | undefined> {
+  return openSession(lab, solutionFolder(lab.slug), options).catch((error: unknown) => {
+    if (error instanceof SubmissionProblems) return undefined;
+    throw error;
+  });
+}
+
+/** Runs the program with probes. Where that does not pass, the program as it is decides. */
+export async function runBaseline(job: BaselineJob): Promise<BaselineRun[]> {
+  const lab = asSimulated(await loadLab(job.lab));
+  const baseline: BaselineRun[] = [];
+  const coverage = new CoverageRecorder(lab);
+  const probed = await tryToOpen(coverage.lab, { edits: [...job.edit, ...job.probes] });
+  for (const run of job.runs) {
+    const scenario = scenarioOf(lab, run);
+    const before = process.cpuUsage();
+    let result = (await probed?.run(scenario, run.seed, { keepTrace: true }))?.result;
+    let reached = coverage.take();
+    if (result?.verdict !== 'passed') {
+      const plain = await openSession(lab, solutionFolder(lab.slug), { edits: job.edit });
+      ({ result } = await plain.run(scenario, run.seed));
+      plain.close();
+      reached = undefined;
+    }
+    const cpuMs = process.cpuUsage(before).user / 1000;
+    const problem = result.finding?.evidence ?? result.undecided;
+    baseline.push({ ...run, events: result.events, cpuMs, reached, problem });
+  }
+  probed?.close();
+  return baseline;
+}
+
+/** Collects the probes from all runs of a seed: a session returns the trace of only the first. */
+class CoverageRecorder {
+  /** The lab to run, with a trace. */
+  readonly lab: SimulatedLab;
+  #cluster: SimCluster | undefined;
+  #reached: Set<number> | undefined = new Set();
+
+  constructor(lab: SimulatedLab) {
+    this.lab = {
+      ...lab,
+      prepare: (cluster) => {
+        this.#readLastRun();
+        if (cluster instanceof SimCluster) this.#cluster = cluster;
+        lab.prepare?.(cluster);
+      },
+    };
+  }
+
+  /** Returns what was reached since the last call; undefined if that is not known. */
+  take(): number[] | undefined {
+    this.#readLastRun();
+    const reached = this.#reached && [...this.#reached];
+    this.#reached = new Set();
+    return reached;
+  }
+
+  #readLastRun(): void {
+    const ids = probesIn(this.#cluster?.trace.records ?? []);
+    this.#cluster = undefined;
+    if (ids === undefined) this.#reached = undefined;
+    else for (const id of ids) this.#reached?.add(id);
+  }
+}
+
+export async function runMutant(job: MutantJob): Promise<MutantOutcome> {
+  const lab = asSimulated(await loadLab(job.lab));
+  const session = await tryToOpen(lab, { edits: job.edit, runTimeoutMs: job.runTimeoutMs });
+  if (session === undefined) return { verdict: 'invalid' };
+  let why: string | undefined;
+  try {
+    for (const run of job.runs) {
+      const { result } = await session.run(scenarioOf(lab, run), run.seed);
+      if (result.verdict === 'failed') return { verdict: 'killed', by: run };
+      if (result.undecided !== undefined) why ??= `${nameOfRun(run)}: ${result.undecided}`;
+    }
+  } finally {
+    session.close();
+  }
+  return why === undefined ? { verdict: 'survived' } : { verdict: 'undecided', why };
+}

@@ -1,0 +1,133 @@
+/**
+ * Mutation testing of a lab: runs mechanical mutants of a correct program against the scenarios and
+ * seeds of `lab test`. A mutant that survives is harmless, or shows a check that the lab lacks.
+ */
+import { availableParallelism } from 'node:os';
+import { type SimulatedLab, scenariosOf, seedCounts } from '../../lab/lab.ts';
+import { runInPool } from '../bulk-pool.ts';
+import { instrument } from './coverage.ts';
+import {
+  type BaselineJob,
+  type BaselineRun,
+  type MutantJob,
+  type MutantOutcome,
+  nameOfRun,
+  type Run,
+} from './jobs.ts';
+import type { KillCache } from './kill-cache.ts';
+import { type Mutation, mutatedText } from './mutations.ts';
+import type { Program } from './programs.ts';
+import { isSameRun, orderRuns } from './run-order.ts';
+
+export interface MutateOptions {
+  readonly lab: SimulatedLab;
+  readonly program: Program;
+  readonly mutations: readonly Mutation[];
+  readonly cache: KillCache;
+  /** Leaves out the later seeds of each scenario, except for a mutant's last killer. */
+  readonly seedsMax?: number | undefined;
+  readonly onResult: (result: MutationResult) => void;
+}
+
+export interface MutationResult {
+  readonly mutation: Mutation;
+  readonly outcome: MutantOutcome | { readonly verdict: 'unreached' };
+}
+
+/** The unmutated program does not pass, so the failure of a mutant would mean nothing. */
+export class BaselineError extends Error {
+  override readonly name = 'BaselineError';
+}
+
+/**
+ * A mutant's run is cut off after this multiple of the slowest unmutated run, and no sooner than
+ * the minimum. The session fails it only if it has used the CPU for much of that time, so a busy
+ * machine leads to a retry or to no verdict, but not to a kill.
+ */
+const TIMEOUT_FACTOR = 10;
+const TIMEOUT_MS_MIN = 4000;
+
+/** Runs each mutant until a run fails. @throws {BaselineError} */
+export async function mutate(options: MutateOptions): Promise<void> {
+  const { lab, program, mutations, cache, seedsMax = Infinity, onResult } = options;
+  if (mutations.length === 0) return;
+  const killers = new Map<Mutation, Run>();
+  for (const mutation of mutations) {
+    const killer = cache.killerOf(mutation.key);
+    if (killer !== undefined) killers.set(mutation, killer);
+  }
+  const isWanted = (run: Run, mutation: Mutation) =>
+    run.seed <= seedsMax || isSameRun(run, killers.get(mutation));
+  const baseline = await measureBaseline(
+    options,
+    runsOf(lab, program).filter((run) => mutations.some((mutation) => isWanted(run, mutation))),
+  );
+  const slowestMs = Math.max(...baseline.map(({ cpuMs }) => cpuMs));
+  const runTimeoutMs = Math.max(TIMEOUT_MS_MIN, TIMEOUT_FACTOR * slowestMs);
+
+  const report = (mutation: Mutation, outcome: MutationResult['outcome']) => {
+    const killer = outcome.verdict === 'killed' ? outcome.by : undefined;
+    if (killer !== undefined) killers.set(mutation, killer);
+    cache.record(mutation.key, killer);
+    onResult({ mutation, outcome });
+  };
+  const mutants = mutations.map((mutation, id) => {
+    const isReached = ({ reached }: BaselineRun) =>
+      mutation.guard === undefined || (reached?.includes(id) ?? true);
+    return { mutation, runs: baseline.filter((run) => isWanted(run, mutation) && isReached(run)) };
+  });
+  for (const { mutation, runs } of mutants)
+    if (runs.length === 0) report(mutation, { verdict: 'unreached' });
+  await runInPool<(typeof mutants)[number], MutantJob, MutantOutcome>({
+    items: mutants.filter(({ runs }) => runs.length > 0),
+    jobOf: ({ mutation, runs }) => ({
+      type: 'mutant',
+      lab: lab.slug,
+      edit: [...program.edit, rewrite(mutation.file.name, mutatedText(mutation))],
+      runs: orderRuns(runs, mutation, killers),
+      runTimeoutMs,
+    }),
+    onDone: ({ mutation }, job) =>
+      report(mutation, 'result' in job ? job.result : { verdict: 'undecided', why: job.lost }),
+  });
+  cache.save();
+}
+
+const rewrite = (file: string, text: string) => ({ file, find: '', replace: text });
+
+/** The runs of `lab test`, without the scenarios that this program may fail. */
+function runsOf(lab: SimulatedLab, { mayFail = {} }: Program): Run[] {
+  return scenariosOf(lab)
+    .filter(({ id }) => mayFail[id] === undefined)
+    .flatMap((scenario) =>
+      Array.from({ length: seedCounts(lab, scenario).test }, (_, i) => {
+        return { scenario: scenario.id, seed: i + 1 };
+      }),
+    );
+}
+
+/** Runs the unmutated program, to learn what each run costs and reaches. @throws {BaselineError} */
+async function measureBaseline(
+  { lab, program, mutations }: MutateOptions,
+  runs: readonly Run[],
+): Promise<BaselineRun[]> {
+  const probes = program.files.map((file) => rewrite(file.name, instrument(file, mutations)));
+  const shareCount = Math.min(runs.length, availableParallelism());
+  const shares = Array.from({ length: shareCount }, (_, share) =>
+    runs.filter((_, i) => i % shareCount === share),
+  );
+  const baseline: BaselineRun[] = [];
+  const problems: string[] = [];
+  await runInPool<Run[], BaselineJob, BaselineRun[]>({
+    items: shares,
+    jobOf: (runs) => ({ type: 'baseline', lab: lab.slug, edit: program.edit, probes, runs }),
+    onDone: (_, job) => ('result' in job ? baseline.push(...job.result) : problems.push(job.lost)),
+  });
+  // The shares finish in any order.
+  const ordered = runs.flatMap((run) => baseline.filter((other) => isSameRun(run, other)));
+  for (const run of ordered)
+    if (run.problem !== undefined) problems.push(`${nameOfRun(run)}: ${run.problem}`);
+  if (problems.length > 0)
+    throw new BaselineError(`${program.name} does not pass unmutated: ${problems[0]}`);
+  return ordered;
+}

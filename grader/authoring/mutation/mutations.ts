@@ -1,0 +1,66 @@
+/** Lists the mutations of a file, and gives each a key that outlasts edits elsewhere in the file. */
+import { type Change, isForPeople, OPERATORS, type Range } from './operators.ts';
+import { type Path, pathsIn, scopeOf } from './syntax.ts';
+
+export interface SourceFile {
+  /** The path below the folder of the solution. */
+  readonly name: string;
+  readonly text: string;
+}
+
+export interface Mutation extends Change {
+  readonly file: SourceFile;
+  readonly line: number;
+  /** `replica.ts Replica.#apply: from >= before -> true`, with ` (2)` for a second of its kind. */
+  readonly key: string;
+}
+
+/** A literal or a name is shown inside its parent, if that is at most this long. */
+const CONTEXT_CHARS_MAX = 70;
+/** Longer code loses its middle in a key. */
+const CODE_CHARS_MAX = 90;
+
+export const mutatedText = ({ file: { text }, start, end, replacement }: Mutation): string =>
+  `${text.slice(0, start)}${replacement}${text.slice(end)}`;
+
+/** Returns all mutations, in the order of the source. @throws {SyntaxError} */
+export function mutationsOf(file: SourceFile): Mutation[] {
+  const textOf = ({ start, end }: Range) => file.text.slice(start, end);
+  const seenChanges = new Set<string>();
+  const keyCounts = new Map<string, number>();
+  const mutations: Mutation[] = [];
+  for (const path of pathsIn(file.text, (node) => isForPeople(node, textOf))) {
+    for (const change of OPERATORS.flatMap((operator) => operator(path, textOf))) {
+      const identity = `${change.start} ${change.end} ${change.replacement}`;
+      if (change.replacement === textOf(change) || seenChanges.has(identity)) continue;
+      seenChanges.add(identity);
+      const key = `${file.name} ${scopeOf(path)}: ${describe(change, path, textOf)}`;
+      const count = (keyCounts.get(key) ?? 0) + 1;
+      keyCounts.set(key, count);
+      const line = file.text.slice(0, change.start).split('\n').length;
+      mutations.push({ ...change, file, line, key: count === 1 ? key : `${key} (${count})` });
+    }
+  }
+  return mutations;
+}
+
+function describe(change: Change, path: Path, textOf: (range: Range) => string): string {
+  const { start, end } = contextOf(change, path);
+  const before = textOf({ start, end: change.start });
+  const after = textOf({ start: change.end, end });
+  const [code, replacement] = [textOf(change), change.label ?? change.replacement];
+  return [code, replacement].map((text) => abridge(`${before}${text}${after}`)).join(' -> ');
+}
+
+/** `0 -> 1` says little, and would be the key of many mutations. */
+function contextOf(change: Change, { node, parent }: Path): Range {
+  const context = node.type === 'Literal' ? parent?.node : node.type === 'CallExpression' && node;
+  return context && context.end - context.start <= CONTEXT_CHARS_MAX ? context : change;
+}
+
+function abridge(code: string): string {
+  const characters = [...code.replace(/\s+/g, ' ').trim()];
+  if (characters.length <= CODE_CHARS_MAX) return characters.join('');
+  const part = (from: number, to?: number) => characters.slice(from, to).join('').trim();
+  return `${part(0, CODE_CHARS_MAX / 2)} ... ${part(-CODE_CHARS_MAX / 3)}`;
+}

@@ -1,0 +1,174 @@
+/**
+ * The mutation operators: each makes one kind of small mistake. They leave out changes that no test
+ * could notice and changes that another operator makes too, because each survivor costs all runs of
+ * a lab and a line of explanation.
+ */
+import type { AnyNode, BinaryExpression } from 'acorn';
+import { ancestryOf, contains, isFunction, type Path } from './syntax.ts';
+
+export interface Range {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Replaces a range of the source. */
+export interface Change extends Range {
+  readonly replacement: string;
+  /** An expression that every run evaluates before the change can make a difference. */
+  readonly guard: Range | undefined;
+  /** What people are shown for the replacement, if not its text. */
+  readonly label?: string;
+}
+
+type TextOf = (range: Range) => string;
+type Operator = (path: Path, textOf: TextOf) => Change[];
+
+const replace = (node: Range, replacement: string, guard: Range = node): Change => ({
+  start: node.start,
+  end: node.end,
+  replacement,
+  guard,
+});
+
+/** Log calls and the arguments of errors are for people, so no scenario depends on them. */
+export function isForPeople(node: AnyNode, textOf: TextOf): boolean {
+  if (node.type === 'ExpressionStatement') return isForPeople(node.expression, textOf);
+  if (node.type === 'IfStatement' && !node.alternate && !hasEffects(node.test))
+    return isForPeople(soleStatementOf(node.consequent), textOf);
+  if (node.type === 'NewExpression') return /^(Type|Range)?Error$/.test(textOf(node.callee));
+  const logCall = /^console\.\w+$|\b(node|context|ctx)\.log$/;
+  return node.type === 'CallExpression' && logCall.test(textOf(node.callee));
+}
+
+function soleStatementOf(node: AnyNode): AnyNode {
+  const [first, second] = node.type === 'BlockStatement' ? node.body : [];
+  return first !== undefined && second === undefined ? first : node;
+}
+
+const hasEffects = (node: AnyNode) =>
+  contains(node, 'CallExpression', 'AwaitExpression', 'AssignmentExpression', 'UpdateExpression');
+
+const dropStatement: Operator = ({ node }, textOf) => {
+  if (node.type !== 'ExpressionStatement' || node.directive !== undefined) return [];
+  if (/^(super\(|void \w+;?$)/.test(textOf(node))) return [];
+  return [{ ...replace(node, ';', node.expression), label: '(nothing)' }];
+};
+
+const dropAwait: Operator = (path, textOf) => {
+  const { node, parent } = path;
+  if (node.type !== 'AwaitExpression') return [];
+  const ancestry = ancestryOf(path);
+  const inFunction = ancestry.slice(0, ancestry.findIndex(isFunction));
+  const isReturned = /^(ReturnStatement|ArrowFunctionExpression)$/.test(parent?.node.type ?? '');
+  if (isReturned && !inFunction.some(({ type }) => type === 'TryStatement')) return [];
+  // Without its `await`, such a statement does nothing: it is as good as dropped.
+  const isOnlyWait =
+    parent?.node.type === 'ExpressionStatement' &&
+    (!hasEffects(node.argument) || textOf(node.argument).startsWith('sleep('));
+  return isOnlyWait ? [] : [replace(node, textOf(node.argument))];
+};
+
+const fixCondition: Operator = ({ node }, textOf) => {
+  if (node.type !== 'IfStatement' && node.type !== 'ConditionalExpression') return [];
+  const body = soleStatementOf(node.consequent);
+  const equalsDroppedBody =
+    body.type === 'ExpressionStatement' &&
+    !node.alternate &&
+    !hasEffects(node.test) &&
+    !isForPeople(body, textOf);
+  return (equalsDroppedBody ? ['true'] : ['true', 'false']).map((text) => replace(node.test, text));
+};
+
+const dropOperand: Operator = ({ node }, textOf) => {
+  if (node.type !== 'LogicalExpression') return [];
+  // In `a && b && c`, the inner node drops `a` and `b`, one at a time.
+  const isChain = node.left.type === 'LogicalExpression' && node.left.operator === node.operator;
+  const kept = isChain ? [node.left] : [node.left, node.right];
+  return kept.map((operand) => replace(node, textOf(operand)));
+};
+
+const SWAPPED: Partial<Record<BinaryExpression['operator'], string>> = {
+  '<': '<=',
+  '<=': '<',
+  '>': '>=',
+  '>=': '>',
+  '+': '-',
+  '-': '+',
+};
+
+const isText = (node: AnyNode) =>
+  node.type === 'TemplateLiteral' || (node.type === 'Literal' && typeof node.value === 'string');
+
+const swapOperator: Operator = ({ node, parent }, textOf) => {
+  if (node.type !== 'BinaryExpression') return [];
+  const swapped = SWAPPED[node.operator];
+  const [left, right] = [textOf(node.left), textOf(node.right)];
+  const isArithmetic = swapped === '+' || swapped === '-';
+  if (swapped === undefined || (isArithmetic && [node.left, node.right].some(isText))) return [];
+  // A random number never hits a bound exactly.
+  if (!isArithmetic && [left, right].includes('Math.random()')) return [];
+  const equalsTrueCondition =
+    parent?.node.type === 'IfStatement' && /\.(length|size) > 0$/.test(textOf(node));
+  return equalsTrueCondition ? [] : [replace(node, `${left} ${swapped} ${right}`)];
+};
+
+const isPropertyName = ({ node, parent }: Path) =>
+  parent !== undefined && 'key' in parent.node && parent.node.key === node;
+
+const offByOne: Operator = (path) => {
+  const { node, parent } = path;
+  if (node.type !== 'Literal' || (node.value !== 0 && node.value !== 1)) return [];
+  // `count += 0` is a dropped statement.
+  const isStep =
+    parent?.node.type === 'AssignmentExpression' && /^[+-]=/.test(parent.node.operator);
+  return isStep || isPropertyName(path) ? [] : [replace(node, `${1 - node.value}`)];
+};
+
+const flipBoolean: Operator = ({ node, parent }) => {
+  if (node.type !== 'Literal' || typeof node.value !== 'boolean') return [];
+  // To assign the opposite of a flag is, as a rule, to drop the assignment. Loops get bounds.
+  const isCovered = /^(AssignmentExpression|(Do)?WhileStatement)$/.test(parent?.node.type ?? '');
+  return isCovered ? [] : [replace(node, `${!node.value}`)];
+};
+
+/** A loop that waits is a retry, and may also give up late. Any loop may be written as an `if`. */
+const boundLoop: Operator = ({ node }, textOf) => {
+  if (node.type !== 'WhileStatement' && node.type !== 'ForStatement') return [];
+  const { init, update } = node.type === 'ForStatement' ? node : { init: null, update: null };
+  const declaresCounter = init?.type === 'VariableDeclaration' && init.kind === 'let';
+  const isCountingLoop = node.test && update;
+  if (isCountingLoop || (init && !declaresCounter)) return [];
+  const start = `${init ? `${textOf(init)},` : 'let'} faultlab$rounds = 0`;
+  const test = node.test ? textOf(node.test) : 'true';
+  return (contains(node, 'AwaitExpression') ? [1, 10] : [1]).map((rounds) => ({
+    start: node.start,
+    end: node.body.start,
+    replacement: `for (${start}; faultlab$rounds++ < ${rounds} && (${test}); ${update ? textOf(update) : ''}) `,
+    guard: node.test ?? undefined,
+    label: rounds === 1 ? '(at most once)' : `(at most ${rounds} times)`,
+  }));
+};
+
+const OTHER_FUNCTION = new Map([
+  ['setInterval', 'setTimeout'],
+  ['Math.min', 'Math.max'],
+  ['Math.max', 'Math.min'],
+]);
+
+const swapFunction: Operator = ({ node }, textOf) => {
+  if (node.type !== 'CallExpression') return [];
+  const other = OTHER_FUNCTION.get(textOf(node.callee));
+  return other === undefined ? [] : [replace(node.callee, other, node)];
+};
+
+export const OPERATORS: readonly Operator[] = [
+  dropStatement,
+  dropAwait,
+  fixCondition,
+  dropOperand,
+  swapOperator,
+  offByOne,
+  flipBoolean,
+  boundLoop,
+  swapFunction,
+];

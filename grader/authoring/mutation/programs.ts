@@ -1,0 +1,47 @@
+/** The correct programs of a lab that can be mutated, and the files of each that a student writes. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { SimulatedLab } from '../../lab/lab.ts';
+import { loadSolutionList } from '../../lab/load.ts';
+import type { Variant } from '../../lab/mutant.ts';
+import { solutionFolder } from '../../os/paths.ts';
+import { loadSubmission, SubmissionProblems } from '../../submission/load.ts';
+import type { SourceFile } from './mutations.ts';
+
+export interface Program extends Omit<Variant, 'what'> {
+  readonly files: readonly SourceFile[];
+}
+
+/**
+ * Returns the reference, and then the alternatives in the order of `variants.ts`.
+ * @throws {SubmissionProblems} when one does not build
+ */
+export async function programsOf(lab: SimulatedLab): Promise<Program[]> {
+  const isOwn = (file: string) => !file.startsWith('../') && !lab.given.includes(file);
+  const programs: Program[] = [
+    { name: 'reference', edit: [], files: await bundledFiles(lab, [], isOwn) },
+  ];
+  for (const variant of await loadSolutionList<Variant>(lab.slug, 'variants')) {
+    const folder = `alternatives/${variant.name}/`;
+    if (!existsSync(join(solutionFolder(lab.slug), folder))) continue;
+    const isInFolder = (file: string) =>
+      file.startsWith(folder) && isOwn(file.slice(folder.length));
+    programs.push({ ...variant, files: await bundledFiles(lab, variant.edit, isInFolder) });
+  }
+  return programs;
+}
+
+/** The files that end up in the bundle, with the edits applied. */
+async function bundledFiles(
+  lab: SimulatedLab,
+  edits: Variant['edit'],
+  isWanted: (name: string) => boolean,
+): Promise<SourceFile[]> {
+  const submission = await loadSubmission(lab, solutionFolder(lab.slug), { edits });
+  if ('problems' in submission) throw new SubmissionProblems(submission.problems);
+  const map: { sources: string[]; sourcesContent: string[] } = JSON.parse(submission.loaded.map);
+  return map.sources
+    .map((name, i) => ({ name, text: map.sourcesContent[i] ?? '' }))
+    .filter(({ name }) => isWanted(name))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
