@@ -91,7 +91,7 @@ async function shrinkFailure(
   { shrinkBudget, onProgress }: ScenarioOptions,
 ): Promise<ShrinkResult | undefined> {
   if (verdict !== 'failed' || traceHash === '') return undefined;
-  if (runner.shrink === undefined || shrinkBudget === 0) return undefined;
+  if (runner.shrink === undefined) return undefined;
   onProgress?.({ type: 'shrinking', scenario: scenario.id });
   // Large clusters and endless loops are not shrunk. A budget of 0 still produces the story.
   const isLarge = 'nodes' in scenario && isLargeCluster(scenario.nodes);

@@ -86,7 +86,7 @@ export function failureLines(lab: string, result: ScenarioResult, style: Style):
   if (finding !== undefined) {
     text('Broken rule', finding.rule);
     text('Evidence', finding.evidence);
-    if (finding.picture)
+    if (finding.picture?.length)
       lines.push('', ...finding.picture.map((line) => `  ${line}`.trimEnd()), '');
     const story = (finding.story ?? []).map((e) => `${formatBareSeconds(e.atMs)} ${e.text}`);
     if (story.length > 0) detail('Story', packIntoLines(story, WIDTH - DETAIL_COLUMN));

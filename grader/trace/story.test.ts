@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Finding } from '../results/report.ts';
 import type { FaultCall, TraceEvent } from './event.ts';
 import { storyOf } from './story.ts';
@@ -84,4 +84,37 @@ test('each line has the index of its event', () => {
     { atMs: 2, text: 'n1 is leader in term 1', event: 2 },
     { atMs: 3, text: 'n1 crashes', event: 3 },
   ]);
+});
+
+describe('the end of a fault', () => {
+  const mark = (atMs: number, words: string) =>
+    record(atMs, undefined, { kind: 'note', words, tells: true });
+  const links = (atMs: number, action: 'cut' | 'mend', cuts: string[]) =>
+    record(atMs, undefined, {
+      ...fault(`${action} n1 → n2`, { do: action, from: 'n1', to: 'n2' }),
+      cuts,
+    });
+  const notes = (count: number) =>
+    Array.from({ length: count }, (_, i) => mark(10 + i, `note ${i}`));
+
+  test.each([
+    ['a cut', [links(1, 'cut', ['n1>n2']), links(2, 'mend', [])]],
+    ['a negated annotation', [mark(1, 'n1 is slow'), mark(2, 'n1 is no longer slow')]],
+    [
+      'an annotated pause',
+      [
+        mark(1, 'n1 hangs'),
+        record(1, 'n1', { kind: 'pause' }),
+        mark(2, 'n1 goes on'),
+        record(2, 'n1', { kind: 'resume', waited: 0 }),
+      ],
+    ],
+  ])('is told only with its beginning: %s', (_name, pair) => {
+    expect(story([...pair, ...notes(4)])).toHaveLength(6);
+    expect(story([...pair, ...notes(5)])).toEqual(story(notes(5)));
+  });
+
+  test('is told if the fault never began, as for a node that joins', () => {
+    expect(story([record(1, 'n1', { kind: 'restart' })])).toEqual(['1 n1 restarts']);
+  });
 });

@@ -8,6 +8,7 @@ import type { Finding, StoryEvent } from '../results/report.ts';
 import { collapseRepeats } from '../results/sanitize.ts';
 import { LARGE_CLUSTER_NODES } from '../sim/names.ts';
 import type { TraceEvent } from './event.ts';
+import { beginningsOf, isFaultOrNote } from './fault-pairs.ts';
 import {
   describeGroup,
   formatArrival,
@@ -102,15 +103,30 @@ export function storyOf(
   const recent = [true, false].flatMap((wanted) =>
     others.filter(({ isNamed }) => isNamed === wanted).slice(-RECENT_EVENTS),
   );
-  return [...recent, ...losses, ...outputs]
+  const best = [...recent, ...losses, ...outputs]
     .sort((a, b) => b.weight - a.weight || b.i - a.i)
-    .slice(0, EVENTS_MAX)
+    .slice(0, EVENTS_MAX);
+  return withoutLoneEnds(best, records)
     .sort((a, b) => a.i - b.i)
     .map(({ record, merged }) => ({
       atMs: record.atMs,
       text: shorten(describeMerged(record, merged)),
       event: records.indexOf(record),
     }));
+}
+
+/** Drops the end of a fault if its beginning has found no room. */
+function withoutLoneEnds(
+  story: readonly Candidate[],
+  records: readonly TraceRecord[],
+): Candidate[] {
+  const told = new Set(story.flatMap(({ record, merged }) => [record, ...merged]));
+  const faultsAndNotes = records.filter(isFaultOrNote);
+  const isLoneEnd = (record: TraceRecord) => {
+    const beginnings = beginningsOf(faultsAndNotes, record);
+    return beginnings.length > 0 && !beginnings.some((beginning) => told.has(beginning));
+  };
+  return story.filter(({ record, merged }) => ![record, ...merged].every(isLoneEnd));
 }
 
 const FREQUENT_KINDS = new Set(['emit', 'drop', 'timeout']);
@@ -157,10 +173,7 @@ function namesAmong(value: unknown, names: ReadonlySet<string>): string[] {
   return Object.values(value).flatMap((item) => namesAmong(item, names));
 }
 
-/**
- * Returns those of `names` that a sentence mentions. Nothing else is ever parsed from a lab's
- * prose.
- */
+/** Returns those of `names` that a sentence mentions. */
 export function nodesMentionedIn(sentence: string, names: ReadonlySet<string>): string[] {
   return sentence.match(/\b[a-z]\d+\b/g)?.filter((name) => names.has(name)) ?? [];
 }

@@ -1,0 +1,61 @@
+/**
+ * Pairs the end of a fault with its beginning, because "n1 resumes" only puzzles a reader who was not
+ * told that n1 was paused. A `heal` has no beginning: it describes the whole network by itself.
+ */
+import type { TraceEvent } from './event.ts';
+import type { TraceRecord } from './trace.ts';
+
+const FAULT_KINDS = new Set(['fault', 'crash', 'restart', 'pause', 'resume']);
+
+/** Whether {@link beginningsOf} reads this event. Leaving out the others makes it fast. */
+export const isFaultOrNote = ({ kind }: TraceRecord) => kind === 'note' || FAULT_KINDS.has(kind);
+
+/**
+ * Returns the events that tell how the faults began which `end` ends: the faults themselves, and
+ * their annotations. The list is empty if `end` ends nothing.
+ */
+export function beginningsOf(records: readonly TraceRecord[], end: TraceRecord): TraceRecord[] {
+  if (end.kind === 'note') return beginningsOfAnnotation(records, end);
+  return faultsEndedBy(records, end).flatMap((fault) => [fault, ...annotationOf(records, fault)]);
+}
+
+/** An annotation ends one that it negates with "no longer", or one whose faults it undoes. */
+function beginningsOfAnnotation(records: readonly TraceRecord[], end: TraceRecord): TraceRecord[] {
+  const affirmed = end.text.replace(' no longer ', ' ');
+  const negated = earlierThan(records, end).findLast(
+    ({ kind, facts }) => kind === 'note' && facts.words === affirmed,
+  );
+  if (negated !== undefined && affirmed !== end.text) return [negated];
+  const beginnings = records
+    .filter(({ kind, atMs }) => atMs === end.atMs && FAULT_KINDS.has(kind))
+    .filter((fault) => annotationOf(records, fault).includes(end))
+    .map((fault) => faultsEndedBy(records, fault).flatMap((ended) => annotationOf(records, ended)));
+  return beginnings.every(({ length }) => length > 0) ? beginnings.flat() : [];
+}
+
+function faultsEndedBy(records: readonly TraceRecord[], end: TraceRecord): TraceRecord[] {
+  const earlier = earlierThan(records, end);
+  if (end.kind === 'restart' || end.kind === 'resume') {
+    const kind = end.kind === 'restart' ? 'crash' : 'pause';
+    return earlier.filter((record) => record.kind === kind && record.node === end.node).slice(-1);
+  }
+  if (end.facts.fault?.do !== 'mend') return [];
+  const changes = earlier.filter(({ facts }) => facts.cuts !== undefined);
+  const mended = (changes.at(-1)?.facts.cuts ?? []).filter((link) => !isCut(link, end.facts));
+  return mended.flatMap(
+    (link) => changes[changes.findLastIndex(({ facts }) => !isCut(link, facts)) + 1] ?? [],
+  );
+}
+
+const isCut = (link: string, { cuts = [] }: TraceEvent) => cuts.includes(link);
+
+/** The annotation that describes a fault, if any: the nearest of its instant, preferably before it. */
+function annotationOf(records: readonly TraceRecord[], fault: TraceRecord): TraceRecord[] {
+  const annotates = ({ kind, atMs, facts }: TraceRecord) =>
+    kind === 'note' && atMs === fault.atMs && facts.tells;
+  const annotation = earlierThan(records, fault).findLast(annotates) ?? records.find(annotates);
+  return annotation === undefined ? [] : [annotation];
+}
+
+const earlierThan = (records: readonly TraceRecord[], record: TraceRecord) =>
+  records.slice(0, records.indexOf(record));
