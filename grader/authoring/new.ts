@@ -63,9 +63,13 @@ The problem that the last lab left, in two or three sentences, and what it costs
 
 ## The contract
 
-Everything that is enforced, with its limits: what is not said here may not be tested.
+<!-- generated: contract -->
 
-A node sends back the text that it was sent, within a second, even when it is cut off from all others.
+**Always:**
+
+- A node sends back a text within a second, even if it is cut off.
+
+<!-- end -->
 
 ## Part A: answer
 

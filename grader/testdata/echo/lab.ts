@@ -10,6 +10,9 @@ export default defineLab({
   methods: ['echo'],
   randomize: { names: ['n'], clocksApartMs: 60_000 },
   hours: '1',
+  clauses: [
+    { id: 'echo', text: 'A node sends back a text within a second, even if it is cut off.' },
+  ],
   invariants: () => [],
   parts: [
     {
