@@ -1,5 +1,5 @@
 /** The tutorial of labs/AUTHORING.md, in a copy of the repository. */
-import { cpSync, existsSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
@@ -46,5 +46,32 @@ describe('a new lab in the course', LONG, () => {
   ])('lab check says: %s', async (message, file, find, replace) => {
     const check = () => labInCopy('check two-phase --seeds 2', 1);
     expect(await withEdit(join(copy(), file), { find, replace }, check)).toContain(message);
+  });
+
+  test('lab check --mutate lists survivors until they are explained', async () => {
+    const solution = join(copy(), 'solutions/two-phase/two-phase.ts');
+    const survivors = join(copy(), 'solutions/two-phase/survivors.txt');
+    const check = (exitCode: number, options = '') =>
+      labInCopy(`check two-phase --mutate${options}`, exitCode);
+    const withBody = <T>(replace: string, action: () => Promise<T>) =>
+      withEdit(solution, { find: 'return text;', replace }, action);
+    // One mutant never leaves the loop, and one is in code that no run reaches.
+    const body = `let isReady = false;
+    while (!isReady) isReady = true;
+    if (text === 'unheard of') return text.slice(1);
+    return text;`;
+    await withBody(body, async () => {
+      const output = await check(1);
+      expect(output).toContain('reference: 6 mutants, 2 killed, 4 unexplained');
+      expect(output).toContain('# two-phase.ts:6, which no run reaches');
+      const entries = output.split('\n').filter((line) => line.startsWith('  '));
+      writeFileSync(survivors, ['The text comes back all the same.', ...entries].join('\n'));
+      expect(await check(0, ' --skip-killed')).toContain('2 killed last time, 4 explained');
+    });
+    expect(await check(1)).toContain('survivors.txt:3: stale, there is no such mutant');
+    const broken = await withBody('return text.slice(0, 1);', () => check(1));
+    expect(broken).toContain('reference does not pass unmutated: A1 with seed 1');
+    writeFileSync(survivors, 'A reason alone.');
+    expect(await check(2)).toContain('survivors.txt:1: this reason has no indented survivor');
   });
 });

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { decodeText } from '../../os/files.ts';
+import { parseSurvivors } from './survivors.ts';
+
+const [A, B] = ['a.ts A.#b: x < y -> x <= y', "alternatives/c/d.ts (top): e('ü'); -> (nothing)"];
+const TEXT = `# Comment\nOnly memory grows.\n  # a.ts:12\n  ${A}\n\t${B}  \n\n`;
+
+test.each([
+  ['UTF-8', Buffer.from(TEXT)],
+  ['UTF-8 with a byte-order mark and CRLF', Buffer.from(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`)],
+  ['UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
+  ['big-endian UTF-16 without a mark', Buffer.from(TEXT, 'utf16le').swap16()],
+])('survivors share a reason, in %s', (_, bytes) => {
+  expect(parseSurvivors(decodeText(bytes))).toEqual([
+    { key: A, file: 'a.ts', line: 4 },
+    { key: B, file: 'alternatives/c/d.ts', line: 5 },
+  ]);
+});
+
+test('an empty file explains nothing', () => {
+  expect(parseSurvivors('')).toEqual([]);
+});
+
+test.each([
+  ['has no reason', `  ${A}`, 1],
+  ['has no reason', `Why.\n  ${A}\n\n  ${B}`, 4],
+  ['has no indented survivor', `Why.\nAnd why.\n  ${A}`, 1],
+  ['has no indented survivor', `Why.\n  ${A}\nWhy else.`, 3],
+  ['is not indented', `Why.\n${A}`, 2],
+  ['is not "file function', 'Why.\n  a.ts:12', 2],
+  ['is in line 2 already', `Why.\n  ${A}\nWhy else.\n  ${A}`, 4],
+  ['is not text', 'PK\u0003\u0004', 1],
+])('a malformed file is refused: %s (%#)', (message, text, line) => {
+  expect(() => parseSurvivors(text)).toThrow(
+    expect.objectContaining({ line, message: expect.stringContaining(message) }),
+  );
+});
