@@ -29,7 +29,7 @@ test.each([
   ['is not indented', `Why.\n${A}`, 2],
   ['is not "file function', 'Why.\n  a.ts:12', 2],
   ['is in line 2 already', `Why.\n  ${A}\nWhy else.\n  ${A}`, 4],
-  ['is not text', 'PK\u0003\u0004', 1],
+  ['is not plain text', 'PK\u0003\u0004', 1],
 ])('a malformed file is refused: %s (%#)', (message, text, line) => {
   expect(() => parseSurvivors(text)).toThrow(
     expect.objectContaining({ line, message: expect.stringContaining(message) }),

@@ -39,7 +39,7 @@ export function parseSurvivors(text: string): SurvivorEntry[] {
     const key = raw.replace(/\s+/g, ' ').trim();
     const file = KEY.exec(key)?.groups?.file;
     if (key.startsWith('#')) continue;
-    if (/\p{Cc}/u.test(key)) throw error('this is not text in UTF-8 or UTF-16');
+    if (/\p{Cc}/u.test(key)) throw error('this is not plain text: it has a control character');
     if (key === '') endGroup();
     else if (/^\S/.test(raw)) {
       if (file !== undefined) throw error('this survivor is not indented');
