@@ -10,6 +10,7 @@ import { JOBS, JSON_REPORT, SEEDS, WITH_REFERENCE } from '../options.ts';
 import { updateSavedSchedules } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { renewTypeSettings } from '../workspace/editor.ts';
 import { labFolder } from '../workspace/root.ts';
 import {
   countsAsScore,
@@ -52,6 +53,7 @@ export const command = defineCommand({
     const isScenario = slug !== undefined && /^[a-z]\d*$/i.test(slug);
     const lab = await labOrLast(root, isScenario ? undefined : slug).load();
     const submission = startedFolder(root, lab);
+    renewTypeSettings(root);
     const wanted = [isScenario && slug, ...which, options.scenario].filter(Boolean).join(',');
     const only = selectScenarios(lab, { ...options, ...(wanted ? { scenario: wanted } : {}) });
     const conflicting = [

@@ -1,5 +1,12 @@
 /** Tests `lab tla` through its command object. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
@@ -90,6 +97,15 @@ test('a search resumes from its checkpoint, which is deleted after the verdict',
   expect(out).toContain('78 distinct states, 222 generated, depth 9');
   expect(out).toContain('went on from 5 states');
   expect(existsSync(checkpoint)).toBe(false);
+});
+
+test('a search resumes from a checkpoint that commit 411b252 wrote', async () => {
+  const samples = join(ROOT, 'cli', 'testdata', 'version-2');
+  const checkpoint = join(scratch, 'old.checkpoint');
+  copyFileSync(join(samples, 'Ring.checkpoint'), checkpoint);
+  const { out } = await run(join(samples, 'Ring.tla'), { checkpoint });
+  expect(out).toContain('78 distinct states, 222 generated, depth 9');
+  expect(out).toContain('went on from 5 states');
 });
 
 test('rejects invalid options before it starts', async () => {

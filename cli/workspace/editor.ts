@@ -47,6 +47,13 @@ export function writeTypeSettings(root: string, folders: readonly string[]): voi
   }
 }
 
+/** Renews the paths in `.lab/`, which an upgrade or a move of the workspace outdates. */
+export function renewTypeSettings(root: string): void {
+  const file = join(root, '.lab', 'tsconfig.json');
+  const text = textOf(file);
+  if (text !== undefined && text !== json(typeSettings())) writeJson(file, typeSettings());
+}
+
 /** Writes a debug configuration for VS Code unless there is one. Returns whether it did. */
 export function writeLaunchFile(root: string): boolean {
   const file = join(root, '.vscode', 'launch.json');
