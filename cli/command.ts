@@ -54,7 +54,7 @@ export type Arguments = Readonly<Record<string, Argument>>;
 export type Options = Readonly<Record<string, Option>>;
 
 /** A command without its action. It is plain data, which the build stores for `lab --help`. */
-export interface Declaration {
+export interface CommandDeclaration {
   /** One line of `lab --help`; a command without one is not listed there. */
   readonly summary?: string;
   /** The positional arguments, in order. */
@@ -92,7 +92,7 @@ type ArgumentsOf<A extends Arguments> = {
 };
 
 export interface Command<A extends Arguments = Arguments, O extends Options = Options>
-  extends Declaration {
+  extends CommandDeclaration {
   readonly arguments?: A;
   readonly options?: O;
   /** Returns the exit code: 0 passed, 1 failed, 3 the grader or the machine is at fault. */
@@ -100,7 +100,7 @@ export interface Command<A extends Arguments = Arguments, O extends Options = Op
 }
 
 /** A command with its argument types erased, for the list of all commands. */
-export interface AnyCommand extends Declaration {
+export interface AnyCommand extends CommandDeclaration {
   run(ui: Ui, args: never): Promise<number>;
 }
 

@@ -1,9 +1,9 @@
 /** Loads the declarations of all commands, in the order of `lab --help`. */
 import { existsSync, readFileSync } from 'node:fs';
-import type { Declaration } from './command.ts';
+import type { CommandDeclaration } from './command.ts';
 import { commands } from './commands/index.ts';
 
-type Declarations = Readonly<Record<string, Declaration>>;
+type Declarations = Readonly<Record<string, CommandDeclaration>>;
 
 /** `scripts/build.mjs` writes this file, so that parsing the arguments loads no command. */
 const STORED_DECLARATIONS = new URL('./declarations.json', import.meta.url);

@@ -4,7 +4,7 @@
  */
 import { CommanderError, Command as Parser } from 'commander';
 import { LabLoadError } from '../grader/lab/load-error.ts';
-import type { AnyCommand, Argument, Declaration, Option } from './command.ts';
+import type { AnyCommand, Argument, CommandDeclaration, Option } from './command.ts';
 import { commands } from './commands/index.ts';
 import { loadDeclarations } from './declarations.ts';
 import { commandName } from './terminal/command-name.ts';
@@ -57,7 +57,7 @@ const HELP_COLUMNS = 80;
 type RunCommand = (name: string, args: never) => Promise<void>;
 
 function buildProgram(
-  declarations: Readonly<Record<string, Declaration>>,
+  declarations: Readonly<Record<string, CommandDeclaration>>,
   run: RunCommand,
 ): Parser {
   const program = new Parser('lab')

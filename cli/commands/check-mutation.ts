@@ -12,7 +12,7 @@ import {
   mutationsOf,
   type SourceFile,
 } from '../../grader/authoring/mutation/mutations.ts';
-import { type Program, programsOf } from '../../grader/authoring/mutation/programs.ts';
+import { type CorrectProgram, programsOf } from '../../grader/authoring/mutation/programs.ts';
 import {
   parseSurvivors,
   type SurvivorEntry,
@@ -118,7 +118,7 @@ function survivorLines({ mutation: { file, line, key }, outcome }: MutationResul
 /** The entries that explain nothing, each after its line number. */
 function staleLines(
   entries: readonly SurvivorEntry[],
-  programs: readonly Program[],
+  programs: readonly CorrectProgram[],
   results: readonly MutationResult[],
 ): string[] {
   const listedFiles = new Set(entries.map(({ file }) => file));
@@ -158,7 +158,10 @@ function readSurvivors(path: string): SurvivorEntry[] {
 }
 
 /** The chosen programs, each with only the chosen files. `--file` alone looks in all programs. */
-function selectPrograms(all: readonly Program[], options: MutationOptions): Program[] {
+function selectPrograms(
+  all: readonly CorrectProgram[],
+  options: MutationOptions,
+): CorrectProgram[] {
   const names = chosenNames('program', options.program, all);
   const byDefault = options.file?.length ? all : all.slice(0, DEFAULT_PROGRAM_COUNT);
   const programs = names.length === 0 ? byDefault : all.filter(({ name }) => names.includes(name));

@@ -19,7 +19,7 @@ import { clauseProblemsOf, envelopeProblemsOf, type Kill } from './clause-covera
 import { CONTRACT_MARKERS, withContract } from './contract-text.ts';
 import { newLab } from './new.ts';
 
-export interface CheckOptions {
+export interface LabCheckOptions {
   readonly lab: Lab;
   readonly mutants: readonly Mutant[];
   /** The number of seeds per scenario that the solution must pass, to detect flakiness. */
@@ -35,7 +35,7 @@ export interface Requirement {
 }
 
 /** Runs the checks in sequence, cheap ones first. */
-export async function checkLab(options: CheckOptions): Promise<readonly Requirement[]> {
+export async function checkLab(options: LabCheckOptions): Promise<readonly Requirement[]> {
   const requirements: Requirement[] = [];
   const state = { ...options, kills: [] };
   const { clauses } = options.lab;
@@ -80,7 +80,7 @@ export async function testCpuMs(lab: Lab): Promise<number | undefined> {
 }
 
 /** `kills` is filled while the mutants run. */
-type CheckState = CheckOptions & { readonly kills: Kill[] };
+type CheckState = LabCheckOptions & { readonly kills: Kill[] };
 
 type Check = (state: CheckState) => readonly string[] | Promise<readonly string[]>;
 
@@ -109,7 +109,7 @@ const skeleton = ({ slug }: Lab) => join(labFolder(slug), 'skeleton');
 const usesOf = ({ uses = [] }: Lab) =>
   Object.fromEntries(uses.map((slug) => [slug, solutionFolder(slug)]));
 
-function checkFiles({ lab, mutants }: CheckOptions): string[] {
+function checkFiles({ lab, mutants }: LabCheckOptions): string[] {
   const requiredFiles = [
     handoutOf(lab),
     join(labFolder(lab.slug), 'hints.md'),
@@ -123,7 +123,7 @@ function checkFiles({ lab, mutants }: CheckOptions): string[] {
     .map((path) => `there is no ${relative(baseFolderOf(lab.slug), path)}`);
 }
 
-function checkPoints({ lab }: CheckOptions): string[] {
+function checkPoints({ lab }: LabCheckOptions): string[] {
   const scenarios = scenariosOf(lab);
   const sum = lab.parts.reduce((total, part) => total + pointsOfPart(part), 0);
   const ids = scenarios.map(({ id }) => id);
@@ -136,7 +136,7 @@ function checkPoints({ lab }: CheckOptions): string[] {
   ];
 }
 
-function checkHints({ lab }: CheckOptions): string[] {
+function checkHints({ lab }: LabCheckOptions): string[] {
   const text = readOrEmpty(join(labFolder(lab.slug), 'hints.md'));
   return scenariosOf(lab).flatMap(({ id, lookAt }) => {
     const [, section = ''] = text.split(new RegExp(`^## ${id}\\b.*$`, 'm'));
@@ -154,7 +154,7 @@ function checkHints({ lab }: CheckOptions): string[] {
   });
 }
 
-function checkHandout({ lab }: CheckOptions): string[] {
+function checkHandout({ lab }: LabCheckOptions): string[] {
   const text = readOrEmpty(handoutOf(lab));
   const headings = text.match(/^#+ .*$/gm)?.join('\n') ?? '';
   return [
@@ -165,7 +165,7 @@ function checkHandout({ lab }: CheckOptions): string[] {
   ];
 }
 
-function checkContractText({ lab }: CheckOptions): string[] {
+function checkContractText({ lab }: LabCheckOptions): string[] {
   const handout = readOrEmpty(handoutOf(lab));
   const current = withContract(handout, lab);
   if (current === undefined)
@@ -179,12 +179,12 @@ export function updateHandout(lab: Lab): void {
   if (current !== undefined) writeAtomically(handoutOf(lab), current);
 }
 
-async function checkSolutionPasses({ lab, seeds }: CheckOptions): Promise<string[]> {
+async function checkSolutionPasses({ lab, seeds }: LabCheckOptions): Promise<string[]> {
   const report = await gradeUnblocked(lab, solution(lab), { count: seeds });
   return unpassedScenariosOf(report).map(describeResult);
 }
 
-async function checkSkeletonFails({ lab }: CheckOptions): Promise<string[]> {
+async function checkSkeletonFails({ lab }: LabCheckOptions): Promise<string[]> {
   const report = await gradeUnblocked(lab, skeleton(lab), { list: [1] });
   if (report.problems.length > 0)
     return report.problems.map(({ where, text }) => `${where} ${text}`);
@@ -197,7 +197,7 @@ async function checkSkeletonFails({ lab }: CheckOptions): Promise<string[]> {
     });
 }
 
-async function checkDeterminism({ lab }: CheckOptions): Promise<string[]> {
+async function checkDeterminism({ lab }: LabCheckOptions): Promise<string[]> {
   // Only simulated runs are deterministic.
   if (!isSimulated(lab)) return [];
   const problems: string[] = [];
@@ -231,7 +231,7 @@ async function checkMutantsKilled({ lab, mutants, kills }: CheckState): Promise<
 }
 
 /** A scenario that no mutant names is tried against all mutants, as it may kill some anyway. */
-async function checkScenariosKill({ lab, mutants }: CheckOptions): Promise<string[]> {
+async function checkScenariosKill({ lab, mutants }: LabCheckOptions): Promise<string[]> {
   const targetedIds = new Set(mutants.map(({ killedBy }) => killedBy));
   const untargeted = scenariosOf(lab).filter(({ id }) => !targetedIds.has(id));
   return collectInParallel(untargeted, async ({ id, title }) => {

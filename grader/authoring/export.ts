@@ -7,7 +7,7 @@ import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { baseFolderOf, isGraderFixture, labFolder, ROOT, solutionFolder } from '../os/paths.ts';
 
-export interface ExportOptions {
+export interface CourseExportOptions {
   /** Labs to hand out. */
   readonly labs: readonly string[];
   /**
@@ -18,7 +18,10 @@ export interface ExportOptions {
 }
 
 /** Returns the contents of each exported file, by its path relative to the new folder. */
-export function studentFiles({ labs, references }: ExportOptions): ReadonlyMap<string, Buffer> {
+export function studentFiles({
+  labs,
+  references,
+}: CourseExportOptions): ReadonlyMap<string, Buffer> {
   const files = new Map<string, Buffer>();
   const put = (name: string, text: string) => files.set(name, Buffer.from(text));
   const copy = (name: string, from = ROOT) => {

@@ -2,7 +2,7 @@
  * Recognises the columns of a roster by their headers: those of Canvas, Moodle, Gradescope and
  * GitHub Classroom, and those that people type, in several languages.
  */
-export type Role =
+export type ColumnRole =
   | 'student'
   | 'username'
   | 'name'
@@ -18,7 +18,7 @@ export type Role =
   | 'extensionDays';
 
 interface ColumnMeaning {
-  readonly role: Role;
+  readonly role: ColumnRole;
   /** Whether the column can distinguish one student from another. */
   readonly identifiesStudent: boolean;
 }
@@ -27,7 +27,7 @@ interface ColumnMeaning {
  * The headers of each role. Roles that identify a student come first, in order of preference.
  * Ambiguous headers, such as `submitted` (which may be yes or no), are deliberately missing.
  */
-const HEADER_NAMES: Readonly<Record<Role, string>> = {
+const HEADER_NAMES: Readonly<Record<ColumnRole, string>> = {
   student: 'student',
   username:
     'username, user name, login, login id, login name, sis login id, netid, net id, user id, github username, ' +
@@ -57,10 +57,15 @@ const HEADER_NAMES: Readonly<Record<Role, string>> = {
     'extension days, extra days, days of extension, verlangerung tage, verlangerungstage',
 };
 
-const NOT_IDENTIFYING: readonly Role[] = ['submission', 'dir', 'submittedAt', 'extensionDays'];
+const NOT_IDENTIFYING: readonly ColumnRole[] = [
+  'submission',
+  'dir',
+  'submittedAt',
+  'extensionDays',
+];
 
 const MEANINGS: ReadonlyMap<string, ColumnMeaning> = new Map(
-  (Object.keys(HEADER_NAMES) as Role[]).flatMap((role) =>
+  (Object.keys(HEADER_NAMES) as ColumnRole[]).flatMap((role) =>
     HEADER_NAMES[role]
       .split(', ')
       .map((word) => [word, { role, identifiesStudent: !NOT_IDENTIFYING.includes(role) }] as const),

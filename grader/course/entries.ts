@@ -1,11 +1,11 @@
 /**
  * Extracts the students from a table: which rows are students, what identifies them, their data.
  */
-import { assignmentOf, CANVAS, meaningOf, platformOf, type Role } from './columns.ts';
+import { assignmentOf, CANVAS, type ColumnRole, meaningOf, platformOf } from './columns.ts';
 import { parseTimeCell, type TimeCell } from './deadline.ts';
 import type { Id, StudentKeys } from './folders.ts';
 import { RosterError } from './roster-error.ts';
-import type { Row, Table } from './table.ts';
+import type { Table, TableRow } from './table.ts';
 import { readTime } from './times.ts';
 
 export interface RosterEntry {
@@ -38,7 +38,7 @@ const LOGIN_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._@-]{0,99}$/;
 const NAME_PATTERN = /^[\p{L}\p{N}](?:[\p{L}\p{M}\p{N} .,_@'’()+-]{0,98}[\p{L}\p{M}\p{N}_@)-])?$/u;
 
 /** The roles that can identify a student, in order of preference. */
-const IDENTIFYING_ROLES: readonly Role[] = [
+const IDENTIFYING_ROLES: readonly ColumnRole[] = [
   'student',
   'username',
   'name',
@@ -93,7 +93,7 @@ function timeLikeColumnsIn({ header, rows }: Table): string[] {
 class RosterColumns {
   readonly header: readonly string[];
   readonly ambiguousTimeColumns: readonly string[];
-  readonly #indices = new Map<Role, number[]>();
+  readonly #indices = new Map<ColumnRole, number[]>();
 
   constructor(header: readonly string[], lab?: string) {
     this.header = header;
@@ -111,18 +111,18 @@ class RosterColumns {
     this.ambiguousTimeColumns = times.length > 1 ? times.map((i) => header[i] ?? '') : [];
   }
 
-  #indicesOf = (role: Role) => this.#indices.get(role) ?? [];
+  #indicesOf = (role: ColumnRole) => this.#indices.get(role) ?? [];
 
-  headersOf(role: Role): string[] {
+  headersOf(role: ColumnRole): string[] {
     return this.#indicesOf(role).map((i) => this.header[i] ?? '');
   }
 
   /** The first non-empty cell with this role, or ''. */
-  get(row: Row, role: Role): string {
+  get(row: TableRow, role: ColumnRole): string {
     return this.all(row, [role])[0] ?? '';
   }
 
-  all({ cells }: Row, roles: readonly Role[]): string[] {
+  all({ cells }: TableRow, roles: readonly ColumnRole[]): string[] {
     return roles.flatMap((role) => this.#indicesOf(role).flatMap((i) => contentOf(cells[i]) || []));
   }
 }
@@ -185,7 +185,10 @@ function studentRowsIn({ header, rows }: Table, columns: RosterColumns) {
  * of personal names. A column is unusable if, judging by the other columns, two people share a
  * value in it.
  */
-function identifyingRolesOf(rows: readonly Row[], columns: RosterColumns): readonly Role[] {
+function identifyingRolesOf(
+  rows: readonly TableRow[],
+  columns: RosterColumns,
+): readonly ColumnRole[] {
   const nonEmptyRoles = IDENTIFYING_ROLES.filter((role) =>
     rows.some((row) => columns.get(row, role) !== ''),
   );
@@ -195,7 +198,7 @@ function identifyingRolesOf(rows: readonly Row[], columns: RosterColumns): reado
       return cells.every((cell) => pattern.test(cell)) && !hasDuplicates(rows, role, columns);
     });
     // Later columns are fallbacks, such as for a guest without a login.
-    const identifyAllRows = (roles: readonly Role[]) =>
+    const identifyAllRows = (roles: readonly ColumnRole[]) =>
       rows.every((row) => columns.all(row, roles).length > 0);
     const count = usableRoles.findIndex((_, i) => identifyAllRows(usableRoles.slice(0, i + 1)));
     if (count >= 0) return usableRoles.slice(0, count + 1);
@@ -203,7 +206,11 @@ function identifyingRolesOf(rows: readonly Row[], columns: RosterColumns): reado
   return nonEmptyRoles;
 }
 
-function hasDuplicates(rows: readonly Row[], role: Role, columns: RosterColumns): boolean {
+function hasDuplicates(
+  rows: readonly TableRow[],
+  role: ColumnRole,
+  columns: RosterColumns,
+): boolean {
   const others = (['username', 'sid', 'email'] as const).filter((other) => other !== role);
   return others.some((other) => {
     const seen = new Map<string, string>();
@@ -217,9 +224,13 @@ function hasDuplicates(rows: readonly Row[], role: Role, columns: RosterColumns)
   });
 }
 
-function entryOf(row: Row, identifiers: readonly Role[], columns: RosterColumns): RosterEntry {
+function entryOf(
+  row: TableRow,
+  identifiers: readonly ColumnRole[],
+  columns: RosterColumns,
+): RosterEntry {
   const { line, cells } = row;
-  const get = (role: Role) => columns.get(row, role);
+  const get = (role: ColumnRole) => columns.get(row, role);
   const [name = ''] = columns.all(row, identifiers);
   if (name === '') {
     const names = IDENTIFYING_ROLES.flatMap((role) => columns.headersOf(role));
@@ -247,8 +258,8 @@ function entryOf(row: Row, identifiers: readonly Role[], columns: RosterColumns)
   };
 }
 
-function studentKeysOf(name: string, row: Row, columns: RosterColumns): StudentKeys {
-  const get = (role: Role) => columns.get(row, role);
+function studentKeysOf(name: string, row: TableRow, columns: RosterColumns): StudentKeys {
+  const get = (role: ColumnRole) => columns.get(row, role);
   const own = columns.all(row, ['student', 'username', 'id', 'sid', 'email', 'identifier']);
   const platformIds = (kind: 'moodle' | 'canvas' | 'submission', text: string): Id[] => {
     const number = /\d+$/.exec(text)?.[0];

@@ -15,7 +15,7 @@ import { NO_LAB, type ResultLine } from './results.ts';
 import { resultFolder } from './roster.ts';
 import type { Student } from './student.ts';
 
-export interface ExportOptions {
+export interface MarksExportOptions {
   readonly out: string;
   readonly students: readonly Student[];
   readonly results: readonly ResultLine[];
@@ -31,7 +31,7 @@ const GRADE_COLUMNS = 'lab earned points verdict days_late percent_taken final f
 );
 
 /** Writes all files, and returns the path of `grades.csv`. */
-export function exportBatch(options: ExportOptions): string {
+export function exportBatch(options: MarksExportOptions): string {
   const { out, results } = options;
   for (const result of results) writeStudent(options, result);
   const grades = join(out, 'grades.csv');
@@ -41,7 +41,10 @@ export function exportBatch(options: ExportOptions): string {
   return grades;
 }
 
-function writeStudent({ out, detail, command, version }: ExportOptions, result: ResultLine): void {
+function writeStudent(
+  { out, detail, command, version }: MarksExportOptions,
+  result: ResultLine,
+): void {
   const { student, lab, report } = result;
   if (report === undefined) return;
   const folder = resultFolder(out, student);
@@ -54,7 +57,7 @@ function writeStudent({ out, detail, command, version }: ExportOptions, result: 
 }
 
 /** The roster's columns followed by ours, with one row for each result line. */
-function gradesCsv({ students, results, late }: ExportOptions): string {
+function gradesCsv({ students, results, late }: MarksExportOptions): string {
   const columns = [...new Set(students.flatMap(({ columns }) => Object.keys(columns)))];
   const rows = students.flatMap((student) => {
     const studentResults = results.filter((result) => result.student === student.name);
@@ -105,7 +108,7 @@ function scenariosCsv(results: readonly ResultLine[]): string {
   return formatCsv(['lab scenario title points run passed share'.split(' '), ...rows]);
 }
 
-function indexPage({ results }: ExportOptions): string {
+function indexPage({ results }: MarksExportOptions): string {
   const rows = results.map((result) => {
     const { student, lab, report } = result;
     const page = `students/${encodeURIComponent(student)}/${encodeURIComponent(lab)}.html`;

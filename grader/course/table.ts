@@ -6,7 +6,7 @@ import { CsvError, parse } from 'csv-parse/sync';
 import { meaningOf } from './columns.ts';
 import { RosterError } from './roster-error.ts';
 
-export interface Row {
+export interface TableRow {
   /** The first line of the row in the file, counted from 1. */
   readonly line: number;
   readonly cells: readonly string[];
@@ -16,9 +16,9 @@ export interface Table {
   readonly separator: Separator;
   /** Unique column names. An unnamed column is called `column 3`, after its position. */
   readonly header: readonly string[];
-  readonly rows: readonly Row[];
+  readonly rows: readonly TableRow[];
   /** Lines above the header, such as a title. */
-  readonly above: readonly Row[];
+  readonly above: readonly TableRow[];
 }
 
 const SEPARATORS = { ',': 'commas', ';': 'semicolons', '\t': 'tabs', '|': 'bars' } as const;
@@ -58,7 +58,7 @@ export function readTable(text: string): Table {
 
 interface Candidate {
   readonly separator: Separator;
-  readonly rows: readonly Row[];
+  readonly rows: readonly TableRow[];
   /** The index of the best header row, and the number of known column names in it. */
   readonly headerIndex: number;
   readonly knownHeaders: number;
@@ -73,7 +73,7 @@ const scoreOf = ({ knownHeaders, rows, headerIndex, brokenLine }: Candidate) =>
   (brokenLine ? 0 : 0.5);
 
 function candidateOf(text: string, separator: Separator): Candidate {
-  const rows: Row[] = [];
+  const rows: TableRow[] = [];
   let line = 1;
   let brokenLine: number | undefined;
   try {
@@ -108,7 +108,7 @@ function countKnownHeaders(cells: readonly string[]): number {
   return [...meanings].some((meaning) => meaning.identifiesStudent) ? meanings.size : 0;
 }
 
-const isFilled = ({ cells }: Row) => cells.some((cell) => cell !== '');
+const isFilled = ({ cells }: TableRow) => cells.some((cell) => cell !== '');
 
 function tableOf({ separator, rows, headerIndex }: Candidate): Table {
   const names = rows[headerIndex]?.cells ?? [];

@@ -13,7 +13,7 @@ import type { SearchOptions } from './search/stats.ts';
 import type { Source } from './source.ts';
 import { seededRandom } from './stdlib/tlc-context.ts';
 import { WORKERS_MAX } from './workers/limits.ts';
-import { WorkerPool } from './workers/pool.ts';
+import { ExpansionPool } from './workers/pool.ts';
 import { startThread } from './workers/thread.ts';
 
 export interface CheckOptions extends SearchOptions {
@@ -85,7 +85,7 @@ export function checkWith(
   };
   const run = (search: Search) => {
     if (workers === 1) return search.run(checkpoints);
-    const pool = new WorkerPool(search, { workers, texts, start });
+    const pool = new ExpansionPool(search, { workers, texts, start });
     try {
       const found = search.run(checkpoints, pool);
       notes.push(...pool.notesFor(found));

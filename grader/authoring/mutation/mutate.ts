@@ -16,12 +16,12 @@ import {
 } from './jobs.ts';
 import type { KillCache } from './kill-cache.ts';
 import { type Mutation, mutatedText } from './mutations.ts';
-import type { Program } from './programs.ts';
+import type { CorrectProgram } from './programs.ts';
 import { isSameRun, orderRuns } from './run-order.ts';
 
 export interface MutateOptions {
   readonly lab: SimulatedLab;
-  readonly program: Program;
+  readonly program: CorrectProgram;
   readonly mutations: readonly Mutation[];
   readonly cache: KillCache;
   /** Leaves out the later seeds of each scenario, except for a mutant's last killer. */
@@ -96,7 +96,7 @@ export async function mutate(options: MutateOptions): Promise<void> {
 const rewrite = (file: string, text: string) => ({ file, find: '', replace: text });
 
 /** The runs of `lab test`, without the scenarios that this program may fail. */
-function runsOf(lab: SimulatedLab, { mayFail = {} }: Program): Run[] {
+function runsOf(lab: SimulatedLab, { mayFail = {} }: CorrectProgram): Run[] {
   return scenariosOf(lab)
     .filter(({ id }) => mayFail[id] === undefined)
     .flatMap((scenario) =>

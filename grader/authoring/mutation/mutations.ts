@@ -1,5 +1,5 @@
 /** Lists the mutations of a file, and gives each a key that outlasts edits elsewhere in the file. */
-import { type Change, isForPeople, OPERATORS, type Range } from './operators.ts';
+import { isForPeople, OPERATORS, type Range, type SourceChange } from './operators.ts';
 import { type Path, pathsIn, scopeOf } from './syntax.ts';
 
 export interface SourceFile {
@@ -8,7 +8,7 @@ export interface SourceFile {
   readonly text: string;
 }
 
-export interface Mutation extends Change {
+export interface Mutation extends SourceChange {
   readonly file: SourceFile;
   readonly line: number;
   /** `replica.ts Replica.#apply: from >= before -> true`, with ` (2)` for a second of its kind. */
@@ -44,7 +44,7 @@ export function mutationsOf(file: SourceFile): Mutation[] {
   return mutations;
 }
 
-function describe(change: Change, path: Path, textOf: (range: Range) => string): string {
+function describe(change: SourceChange, path: Path, textOf: (range: Range) => string): string {
   const { start, end } = contextOf(change, path);
   const before = textOf({ start, end: change.start });
   const after = textOf({ start: change.end, end });
@@ -53,7 +53,7 @@ function describe(change: Change, path: Path, textOf: (range: Range) => string):
 }
 
 /** `0 -> 1` says little, and would be the key of many mutations. */
-function contextOf(change: Change, { node, parent }: Path): Range {
+function contextOf(change: SourceChange, { node, parent }: Path): Range {
   const context = node.type === 'Literal' ? parent?.node : node.type === 'CallExpression' && node;
   return context && context.end - context.start <= CONTEXT_CHARS_MAX ? context : change;
 }

@@ -12,7 +12,7 @@ export interface Range {
 }
 
 /** Replaces a range of the source. */
-export interface Change extends Range {
+export interface SourceChange extends Range {
   readonly replacement: string;
   /** An expression that every run evaluates before the change can make a difference. */
   readonly guard: Range | undefined;
@@ -21,9 +21,9 @@ export interface Change extends Range {
 }
 
 type TextOf = (range: Range) => string;
-type Operator = (path: Path, textOf: TextOf) => Change[];
+type Operator = (path: Path, textOf: TextOf) => SourceChange[];
 
-const replace = (node: Range, replacement: string, guard: Range = node): Change => ({
+const replace = (node: Range, replacement: string, guard: Range = node): SourceChange => ({
   start: node.start,
   end: node.end,
   replacement,

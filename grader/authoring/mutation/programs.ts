@@ -8,7 +8,7 @@ import { solutionFolder } from '../../os/paths.ts';
 import { loadSubmission, SubmissionProblems } from '../../submission/load.ts';
 import type { SourceFile } from './mutations.ts';
 
-export interface Program extends Omit<Variant, 'what'> {
+export interface CorrectProgram extends Omit<Variant, 'what'> {
   readonly files: readonly SourceFile[];
 }
 
@@ -16,9 +16,9 @@ export interface Program extends Omit<Variant, 'what'> {
  * Returns the reference, and then the alternatives in the order of `variants.ts`.
  * @throws {SubmissionProblems} when one does not build
  */
-export async function programsOf(lab: SimulatedLab): Promise<Program[]> {
+export async function programsOf(lab: SimulatedLab): Promise<CorrectProgram[]> {
   const isOwn = (file: string) => !file.startsWith('../') && !lab.given.includes(file);
-  const programs: Program[] = [
+  const programs: CorrectProgram[] = [
     { name: 'reference', edit: [], files: await bundledFiles(lab, [], isOwn) },
   ];
   for (const variant of await loadSolutionList<Variant>(lab.slug, 'variants')) {

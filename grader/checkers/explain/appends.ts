@@ -7,7 +7,7 @@
 import { byCall, type Operation, precedes } from '../history.ts';
 import { addTo, countWhile } from '../lists.ts';
 import type { Model } from '../models.ts';
-import type { Core } from './core.ts';
+import type { ViolatingCore } from './core.ts';
 
 /** The string that an operation appends, if it is an append. */
 export function appendedBy({ input }: Operation): string | undefined {
@@ -142,7 +142,7 @@ const lengthsOf = (strings: Iterable<string>) => [
 export function appendAnomalyCore<State, Input, Output>(
   model: Model<State, Input, Output>,
   all: readonly Operation<Input, Output>[],
-): Core<Input, Output> | undefined {
+): ViolatingCore<Input, Output> | undefined {
   const appends = new AppendIndex(model, all);
   const returned = all.filter(({ outcome }) => outcome === 'ok');
   for (const read of returned.sort((a, b) => a.returnAt - b.returnAt)) {

@@ -5,7 +5,7 @@ import {
   type LinearizabilityResult,
   type Refutation,
 } from '../linearizability/check.ts';
-import { Search } from '../linearizability/search.ts';
+import { LinearizationSearch } from '../linearizability/search.ts';
 import type { Model } from '../models.ts';
 
 /** The work that is left for an explanation, in search steps. */
@@ -80,7 +80,7 @@ export class BudgetedChecker<State, Input, Output> {
   firstStuck(operations: History<Input, Output>): Operation<Input, Output> | undefined {
     const setupCost = SETUP_COST_PER_OPERATION * operations.length;
     if (setupCost > this.#budget.remaining) return undefined;
-    const search = new Search(this.#model, operations);
+    const search = new LinearizationSearch(this.#model, operations);
     const stepsMax = Math.floor(this.#budget.remaining * BUDGET_SHARE);
     search.run({ stepsMax, lookAheadAfterSteps: Number.POSITIVE_INFINITY });
     this.#budget.remaining -= search.steps + setupCost;

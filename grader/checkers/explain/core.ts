@@ -15,7 +15,7 @@ import type { Refutation } from '../linearizability/check.ts';
 import type { Model } from '../models.ts';
 import type { BudgetedChecker } from './budgeted-checker.ts';
 
-export interface Core<Input, Output> {
+export interface ViolatingCore<Input, Output> {
   /** The operations of the core, in call order. */
   readonly operations: readonly Operation<Input, Output>[];
   /** The operation whose return made the history non-linearizable. */
@@ -33,7 +33,7 @@ export function minimizeCore<State, Input, Output>(
   model: Model<State, Input, Output>,
   refutation: Refutation<Input, Output>,
   checker: BudgetedChecker<State, Input, Output>,
-): Core<Input, Output> {
+): ViolatingCore<Input, Output> {
   type Op = Operation<Input, Output>;
   const isViolated = (operations: readonly Op[]) => checker.verdict(operations) === 'violated';
 

@@ -15,7 +15,7 @@ import {
   longHistoryBudget,
   shortHistoryBudget,
 } from './budgeted-checker.ts';
-import { asUnconstrained, type Core, minimizeCore } from './core.ts';
+import { asUnconstrained, minimizeCore, type ViolatingCore } from './core.ts';
 import {
   describeOperation,
   matchPattern,
@@ -32,7 +32,7 @@ export interface Contradiction<Input = unknown, Output = unknown> {
   readonly sentence: string;
   /** The change of timing that would make the history legal, if a single change is enough. */
   readonly legalIf?: string;
-  readonly core: Core<Input, Output>;
+  readonly core: ViolatingCore<Input, Output>;
   /** A timeline of the core with a legend, in at most 25 lines of 78 columns. */
   readonly picture: readonly string[];
 }
@@ -87,7 +87,7 @@ function longHistoryCore<S, I, O>(
   model: Model<S, I, O>,
   refutation: Refutation<I, O>,
   budget: Budget,
-): Core<I, O> {
+): ViolatingCore<I, O> {
   const history = refutation.operations;
   return (
     (hasAppends(history) ? appendAnomalyCore(model, history) : staleReadCore(model, history)) ??
@@ -121,7 +121,7 @@ function restrictToCore<S, I, O>(context: PatternContext<S, I, O>): PatternConte
 function deniedWriteCore<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
-): Core<I, O> | undefined {
+): ViolatingCore<I, O> | undefined {
   if (hasAppends(history)) return undefined;
   const writers = new Map<string, Operation<I, O>[]>();
   for (const op of history) {

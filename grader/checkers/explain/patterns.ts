@@ -5,7 +5,7 @@ import { checkLinearizability } from '../linearizability/check.ts';
 import type { Model } from '../models.ts';
 import { AppendIndex, appendedBy, hasAppends } from './appends.ts';
 import type { BudgetedChecker } from './budgeted-checker.ts';
-import { asUnconstrained, type Core } from './core.ts';
+import { asUnconstrained, type ViolatingCore } from './core.ts';
 
 /** A timeline shows at most this many operations, the last ones of the core. */
 export const OPERATIONS_DRAWN_MAX = 9;
@@ -13,7 +13,7 @@ export const OPERATIONS_DRAWN_MAX = 9;
 export interface PatternContext<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   readonly history: readonly Operation<Input, Output>[];
-  readonly core: Core<Input, Output>;
+  readonly core: ViolatingCore<Input, Output>;
   readonly formatTime: (time: number) => string;
   readonly checker: BudgetedChecker<State, Input, Output>;
 }

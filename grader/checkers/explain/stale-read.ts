@@ -7,13 +7,13 @@
 import type { Operation } from '../history.ts';
 import { countWhile } from '../lists.ts';
 import type { Model } from '../models.ts';
-import type { Core } from './core.ts';
+import type { ViolatingCore } from './core.ts';
 
 /** Returns the first stale read; undefined if there is none, or values do not identify writers. */
 export function staleReadCore<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
-): Core<Input, Output> | undefined {
+): ViolatingCore<Input, Output> | undefined {
   type Op = Operation<Input, Output>;
   const { isBlind, written, seen } = model;
   if (isBlind === undefined || written === undefined || seen === undefined) return undefined;

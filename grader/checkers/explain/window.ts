@@ -10,7 +10,7 @@ import { byCall, type Operation } from '../history.ts';
 import type { Refutation } from '../linearizability/check.ts';
 import type { Model } from '../models.ts';
 import { type Budget, BudgetedChecker } from './budgeted-checker.ts';
-import { asIndeterminate, type Core, minimizeCore, prefixOf, settledAt } from './core.ts';
+import { asIndeterminate, minimizeCore, prefixOf, settledAt, type ViolatingCore } from './core.ts';
 
 /** The share of the budget for one window. Finding a window matters more than minimising it. */
 const BUDGET_SHARE = 2 / 3;
@@ -34,7 +34,7 @@ export function windowCore<State, Input, Output>(
   model: Model<State, Input, Output>,
   { operations: history, stuck }: Refutation<Input, Output>,
   budget: Budget,
-): Core<Input, Output> | undefined {
+): ViolatingCore<Input, Output> | undefined {
   type Op = Operation<Input, Output>;
   // `stuck` may merely overlap the first offending return. A window must start before both.
   const startDeadline = history.reduce(

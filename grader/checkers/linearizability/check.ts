@@ -7,7 +7,7 @@
  */
 import { byCall, type History, type Operation, precedes } from '../history.ts';
 import type { Model } from '../models.ts';
-import { Search, type SearchLimits } from './search.ts';
+import { LinearizationSearch, type SearchLimits } from './search.ts';
 
 /** The default limit on search steps, for all keys together. */
 export const STEPS_MAX = 2_000_000;
@@ -78,7 +78,7 @@ export function checkLinearizability<State, Input, Output>(
       orders.set(key, order);
       continue;
     }
-    const search = new Search(model, operations);
+    const search = new LinearizationSearch(model, operations);
     const result = search.run({ stepsMax: Math.max(1, stepsMax - steps), lookAheadAfterSteps });
     steps += search.steps;
     if (result === 'violated')

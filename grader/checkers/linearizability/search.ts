@@ -58,7 +58,7 @@ interface Frame {
 }
 
 /** One search. Call `run` once, then read `steps`, `stuck` and `concurrency`. */
-export class Search<State, Input, Output> {
+export class LinearizationSearch<State, Input, Output> {
   steps = 0;
   /** After `violated`: a return that no linearization gets past. Without look-ahead, the first. */
   stuck: Operation<Input, Output> | undefined;

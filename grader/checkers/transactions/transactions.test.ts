@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { bruteForce, randomHistory, type Write } from '../../testing/histories/brute-force.ts';
+import { bruteForce, randomHistory, type WriteKind } from '../../testing/histories/brute-force.ts';
 import { checkListAppend, checkRwRegister } from './check.ts';
 import { type Level, levelsImpliedBy } from './levels.ts';
 
 const HISTORIES = Number(process.env.HISTORIES ?? 3000);
 
 /** Returns "level verdict" for each level. Throws if brute force disagrees with the checker. */
-function compare(seed: number, write: Write): string[] {
+function compare(seed: number, write: WriteKind): string[] {
   const history = randomHistory(seed, write);
   const check = write === 'append' ? checkListAppend : checkRwRegister;
   const { ruledOut, holds, anomalies } = check(history);

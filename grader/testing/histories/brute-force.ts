@@ -10,7 +10,7 @@ import type {
 } from '../../checkers/transactions/columns.ts';
 import type { ClientOrder, Level } from '../../checkers/transactions/levels.ts';
 
-export type Write = 'append' | 'w';
+export type WriteKind = 'append' | 'w';
 type State = ReadonlyMap<Scalar, readonly unknown[]>;
 
 /** A stream of random choices from a seed (mulberry32). `randomInt(3)` is 0, 1 or 2. */
@@ -29,7 +29,7 @@ export function randomSource(seed: number) {
 }
 
 /** The value that a read returns: the last version of a register, or all versions of a list. */
-function readValueOf(write: Write, versions: readonly unknown[] = []): unknown {
+function readValueOf(write: WriteKind, versions: readonly unknown[] = []): unknown {
   return write === 'append' ? versions : (versions.at(-1) ?? null);
 }
 
@@ -48,7 +48,7 @@ interface RunningTransaction {
  * data. Some snapshots are old, some transactions fail or are indeterminate, and some reads are
  * simply wrong.
  */
-export function randomHistory(seed: number, write: Write): TransactionHistory {
+export function randomHistory(seed: number, write: WriteKind): TransactionHistory {
   const { randomInt, chance } = randomSource(seed);
   const count = 2 + randomInt(4);
   const keys = ['x', 'y', 'z'].slice(0, 2 + randomInt(2));
@@ -163,7 +163,7 @@ function configurationKey(done: ReadonlySet<number>, store: State): string {
 export type Verdicts = Readonly<Partial<Record<Level, boolean>>>;
 
 /** For each level, whether some execution that it allows explains the history. */
-export function bruteForce(history: TransactionHistory, write: Write): Verdicts {
+export function bruteForce(history: TransactionHistory, write: WriteKind): Verdicts {
   const candidates = history.filter((operation) => operation.outcome !== 'fail');
   const isRequired = (i: number) => candidates[i]!.outcome === 'ok';
   const mustPrecede = (order: ClientOrder, i: number, j: number): boolean => {

@@ -4,7 +4,7 @@ import * as models from '../../checkers/models.ts';
 import { SeededRandom } from '../../sim/prng.ts';
 
 /** The inputs that clients send, and the outputs of a correct store. */
-export interface Workload<State, Input, Output> {
+export interface GeneratedWorkload<State, Input, Output> {
   readonly model: models.Model<State, Input, Output>;
   /** The number of clients, as high as the search can handle for this model. */
   readonly clients: number;
@@ -29,7 +29,7 @@ export interface HistoryOptions {
 
 /** Operation `i` takes effect at time `i`. The history may be linearizable despite the bug. */
 export function faultyHistory<State, Input, Output>(
-  { model, clients, input: inputOf, answer }: Workload<State, Input, Output>,
+  { model, clients, input: inputOf, answer }: GeneratedWorkload<State, Input, Output>,
   { length, bug, seed = 1 }: HistoryOptions,
 ): Operation<Input, Output>[] {
   const draw = new SeededRandom(seed);
@@ -79,7 +79,7 @@ export function faultyHistory<State, Input, Output>(
 /** A workload of appends and gets, in which every `putEvery`-th operation is a put. */
 export const appends = (
   putEvery = Number.POSITIVE_INFINITY,
-): Workload<string, models.KvInput, models.KvOutput> => ({
+): GeneratedWorkload<string, models.KvInput, models.KvOutput> => ({
   model: models.kv,
   clients: 20,
   input(i) {
@@ -90,7 +90,7 @@ export const appends = (
 });
 
 // biome-ignore lint/suspicious/noExplicitAny: workloads of all models in one list
-type AnyWorkload = Workload<any, any, any>;
+type AnyWorkload = GeneratedWorkload<any, any, any>;
 
 const register = (clients: number, input: AnyWorkload['input']): AnyWorkload => ({
   model: models.casRegister(0),

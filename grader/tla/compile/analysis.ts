@@ -4,7 +4,7 @@
  */
 import { type Core, type Definition, type Local, partsOf } from '../semantic/core.ts';
 
-export interface Dependencies {
+export interface FormulaDependencies {
   /** State variables that are read in the current state. */
   readonly current: ReadonlySet<number>;
   /** State variables that are read in the next state. */
@@ -16,7 +16,7 @@ export interface Dependencies {
 }
 
 /** Dependencies without those of the called definitions. */
-interface DirectDependencies extends Omit<Dependencies, 'locals'> {
+interface DirectDependencies extends Omit<FormulaDependencies, 'locals'> {
   /** For each callee, a bit mask of the states it is evaluated in: 1 current, 2 next. */
   readonly calls: ReadonlyMap<Definition, number>;
 }
@@ -36,7 +36,7 @@ const TEMPORAL = new Set<Core['kind']>(['always', 'eventually', 'leadsTo', 'fair
 export const NEVER_HOISTED = new Set<Core['kind']>(['literal', 'local', 'operator', 'failure']);
 
 /** Whether an expression depends on nothing, so that it is a constant. */
-export function isClosed(dependencies: Dependencies): boolean {
+export function isClosed(dependencies: FormulaDependencies): boolean {
   return (
     dependencies.current.size + dependencies.next.size + dependencies.locals.size === 0 &&
     !dependencies.temporal &&
@@ -80,8 +80,8 @@ function underPrime(dependencies: DirectDependencies): DirectDependencies {
 
 export class Analysis {
   readonly #direct = new WeakMap<Core, DirectDependencies>();
-  readonly #dependencies = new WeakMap<Core, Dependencies>();
-  readonly #definitions = new Map<Definition, Dependencies>();
+  readonly #dependencies = new WeakMap<Core, FormulaDependencies>();
+  readonly #definitions = new Map<Definition, FormulaDependencies>();
   readonly #primedParams = new Map<Definition, ReadonlySet<Local>>();
   readonly #isRecursiveCache = new Map<Definition, boolean>();
   readonly #strict = new Map<Local, boolean>();
@@ -89,7 +89,7 @@ export class Analysis {
   readonly #locals = new WeakMap<Core, ReadonlySet<Local>>();
   readonly #captures = new Map<Definition, ReadonlySet<Local>>();
 
-  of(node: Core): Dependencies {
+  of(node: Core): FormulaDependencies {
     let dependencies = this.#dependencies.get(node);
     if (dependencies === undefined) {
       dependencies = { ...this.#transitive(this.#directOf(node)), locals: this.#localsOf(node) };
@@ -98,7 +98,7 @@ export class Analysis {
     return dependencies;
   }
 
-  definition(definition: Definition): Dependencies {
+  definition(definition: Definition): FormulaDependencies {
     let dependencies = this.#definitions.get(definition);
     if (dependencies === undefined) {
       dependencies = { ...this.of(definition.body), locals: this.#captured(definition) };

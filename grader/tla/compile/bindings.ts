@@ -13,7 +13,7 @@ import {
   type Pattern,
   partsOf,
 } from '../semantic/core.ts';
-import { type Analysis, type Dependencies, isClosed } from './analysis.ts';
+import { type Analysis, type FormulaDependencies, isClosed } from './analysis.ts';
 import type { Env, Fragment, Mode } from './code.ts';
 import type { Emitter } from './emitter.ts';
 import type { ValueCompiler } from './interfaces.ts';
@@ -256,7 +256,7 @@ export class BindingCompiler {
   }
 
   /** Whether a value cannot change while the next state is being built. */
-  isStable(dependencies: Dependencies, env: Env, mode: Mode): boolean {
+  isStable(dependencies: FormulaDependencies, env: Env, mode: Mode): boolean {
     if ((mode === 'partialNext' || mode === 'enabledNext') && dependencies.current.size > 0)
       return false;
     if ((mode === 'current' || mode === 'enabledCurrent') && dependencies.next.size > 0)

@@ -8,7 +8,7 @@ import type { Value } from '../values/value.ts';
 import { Analysis } from './analysis.ts';
 import type { Effects } from './effects.ts';
 import { generate } from './generate.ts';
-import type { Action, Formula, Host, Predicate, Program, ProgramParts } from './program.ts';
+import type { Action, CompiledProgram, Formula, Host, Predicate, ProgramParts } from './program.ts';
 import { RUNTIME } from './runtime.ts';
 
 type AddAction = (
@@ -19,10 +19,10 @@ type AddAction = (
 ) => void;
 
 interface ProgramExports {
-  load: Program['load'];
-  loadNext: Program['loadNext'];
-  clearNext: Program['clearNext'];
-  init: Program['init'];
+  load: CompiledProgram['load'];
+  loadNext: CompiledProgram['loadNext'];
+  clearNext: CompiledProgram['clearNext'];
+  init: CompiledProgram['init'];
   actions(add: AddAction): void;
   predicates: (() => boolean)[];
   formulas: (() => Formula)[];
@@ -33,7 +33,11 @@ interface ProgramExports {
  * With `trackLocations`, evaluation errors carry their source location. Such a program is slow, so
  * it is only compiled to repeat an evaluation that has failed.
  */
-export function compile(parts: ProgramParts, host: Host, { trackLocations = false } = {}): Program {
+export function compile(
+  parts: ProgramParts,
+  host: Host,
+  { trackLocations = false } = {},
+): CompiledProgram {
   const analysis = new Analysis();
   const { source, constants } = generate(parts, analysis, { trackLocations });
   const incomplete = (names: readonly string[], at: TlaLocation) =>

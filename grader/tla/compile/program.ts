@@ -56,7 +56,7 @@ export interface Host {
   readonly countIntermediate: (count: number) => void;
 }
 
-export interface Program {
+export interface CompiledProgram {
   /** Loads a stored state as the current state. */
   load(ids: Int32Array): void;
   /** Loads a stored state as the next state. */

@@ -1,9 +1,9 @@
 /** Writes actions as TLA+, in the form in which the TLA+ tools write them. */
 import { TlaError } from '../errors.ts';
 import { concat, generated, join, namesIn, type Snippet, substitute, textOf } from './snippet.ts';
-import type { Assignment, Block, Statement, StatementOf, Step } from './tree.ts';
+import type { Block, LabelledStep, PlusCalAssignment, Statement, StatementOf } from './tree.ts';
 
-export interface ActionContext {
+export interface TranslationContext {
   /** All variables of the translation, in their order. */
   readonly variables: readonly string[];
   /** The process-local variables, which become functions of the process id. */
@@ -77,14 +77,14 @@ function subscript(self: Snippet): Snippet {
 }
 
 export class ActionWriter {
-  readonly #context: ActionContext;
+  readonly #context: TranslationContext;
 
-  constructor(context: ActionContext) {
+  constructor(context: TranslationContext) {
     this.#context = context;
   }
 
   /** The definition of an action, followed by a blank line. */
-  action(head: string, { statements }: Step): string[] {
+  action(head: string, { statements }: LabelledStep): string[] {
     const start = `${head} == `;
     const changed = new Set<string>();
     const lines = this.#conjunction(statements, changed, `${start}/\\ `);
@@ -201,7 +201,7 @@ export class ActionWriter {
 
   #update(
     name: string,
-    parts: readonly Assignment[],
+    parts: readonly PlusCalAssignment[],
     start: string,
     changed: ReadonlySet<string>,
   ): string[] {

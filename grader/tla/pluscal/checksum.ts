@@ -7,20 +7,20 @@
 
 import { byCodePoint } from './actions.ts';
 import { ControlFlow, endOf, initialValue, startOf } from './control-flow.ts';
-import type { Snippet, Word } from './snippet.ts';
+import type { Snippet, SourceWord } from './snippet.ts';
 import {
   type Algorithm,
-  type Assignment,
   type Block,
-  type Declaration,
   hasSteps,
+  type LabelledStep,
+  type PlusCalAssignment,
   type Process,
   processesOf,
   type Relation,
   type Routine,
   type Statement,
   type StatementOf,
-  type Step,
+  type VariableDeclaration,
 } from './tree.ts';
 
 /**
@@ -100,7 +100,7 @@ function formatWords(snippet: Snippet): string {
   return `${text} >>`;
 }
 
-function formatWord({ kind, text, column }: Word): string {
+function formatWord({ kind, text, column }: SourceWord): string {
   if (kind === 'string') return `"\\"", "${text.slice(1, -1)}", "\\""`;
   if (text === '\\/') return `"(col${column}) \\\\/"`;
   if (text === '/\\') return `"(col${column}) /\\\\"`;
@@ -169,7 +169,7 @@ class AstPrinter {
     return this.#sequence(routine.body.steps, endOf(routine));
   }
 
-  #sequence(steps: readonly Step[], next: string): Part {
+  #sequence(steps: readonly LabelledStep[], next: string): Part {
     return list(
       steps.map(({ label, statements }, index) => {
         const after = steps[index + 1]?.label ?? next;
@@ -320,10 +320,10 @@ class AstPrinter {
 const labels = ({ minus, plus, calls }: Routine) =>
   `minusLabels |-> ${quoted(minus)}, plusLabels |->${quoted(plus)}, proceduresCalled |->${quoted(calls)},`;
 
-const declaration = (declared: Declaration) =>
+const declaration = (declared: VariableDeclaration) =>
   `[var |-> "${declared.name}", eqOrIn |-> ${formatRelation(declared.relation)}, val |-> ${formatWords(initialValue(declared))}]`;
 
-const assignment = ({ name, part, value }: Assignment) =>
+const assignment = ({ name, part, value }: PlusCalAssignment) =>
   lines(
     `[lhs |-> [var |-> "${name}", sub |-> ${formatWords(part)}],`,
     ` rhs |-> ${formatWords(value)}]`,

@@ -5,21 +5,21 @@
 import { TlaError } from '../errors.ts';
 import { EMPTY_SNIPPET, generated, type Snippet } from './snippet.ts';
 import {
-  type Assignment,
   type Block,
   hasSteps,
+  type LabelledStep,
   type PcalLocation,
+  type PlusCalAssignment,
   type Routine,
   type Statement,
   type StatementOf,
-  type Step,
 } from './tree.ts';
 
 /** The statements of a step, with their control flow made explicit. */
 export interface StepEnding {
   readonly statements: readonly Statement[];
   /** The steps that are nested in its last statement. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly LabelledStep[];
   /** Whether `pc` has yet to be set. */
   readonly isOpen: boolean;
 }
@@ -35,7 +35,7 @@ export class ControlFlow {
   }
 
   /** The actions of a routine. */
-  actions(routine: Routine): Step[] {
+  actions(routine: Routine): LabelledStep[] {
     this.enter(routine);
     return this.#sequence(routine.body.steps, endOf(routine));
   }
@@ -49,18 +49,18 @@ export class ControlFlow {
     return this.#routine?.name ?? '';
   }
 
-  #sequence(steps: readonly Step[], next: string): Step[] {
+  #sequence(steps: readonly LabelledStep[], next: string): LabelledStep[] {
     return steps.flatMap((step, index) => this.#step(step, steps[index + 1]?.label ?? next));
   }
 
-  #step(step: Step, next: string): Step[] {
+  #step(step: LabelledStep, next: string): LabelledStep[] {
     const [first, ...rest] = step.statements;
     if (first?.kind === 'while') return this.#loop(step, first, rest, next);
     const { statements, steps } = this.closed(step.statements, next);
     return [this.#action(step, statements), ...steps];
   }
 
-  #action(step: Step, statements: readonly Statement[]): Step {
+  #action(step: LabelledStep, statements: readonly Statement[]): LabelledStep {
     if (!this.#usesPc) return { ...step, statements };
     const test: Statement = {
       kind: 'await',
@@ -70,7 +70,12 @@ export class ControlFlow {
     return { ...step, statements: [test, ...statements] };
   }
 
-  #loop(step: Step, loop: StatementOf<'while'>, after: readonly Statement[], next: string): Step[] {
+  #loop(
+    step: LabelledStep,
+    loop: StatementOf<'while'>,
+    after: readonly Statement[],
+    next: string,
+  ): LabelledStep[] {
     const [body] = loop.blocks;
     const inside = this.closed(body.statements, startOf(body) ?? step.label);
     const outside = this.closed(after, next);
@@ -186,7 +191,7 @@ export class ControlFlow {
         `${name} has ${params.length} parameter${params.length === 1 ? '' : 's'}, and is called with ${args.length}`,
         at,
       );
-    const assignments: Assignment[] = [];
+    const assignments: PlusCalAssignment[] = [];
     if (after === 'return') {
       const caller = this.#enclosingProcedure(at);
       // A recursive tail call reuses its stack frame.
@@ -220,7 +225,11 @@ export class ControlFlow {
 
 const NO_LOCATION = { source: { name: '', text: '' }, line: 0, column: 0, indent: 0 };
 
-const part = (name: string, value: Snippet): Assignment => ({ name, part: EMPTY_SNIPPET, value });
+const part = (name: string, value: Snippet): PlusCalAssignment => ({
+  name,
+  part: EMPTY_SNIPPET,
+  value,
+});
 
 const set = (at: PcalLocation, name: string, value: string): Statement => ({
   kind: 'assign',

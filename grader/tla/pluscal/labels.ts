@@ -8,12 +8,12 @@ import { formatLocation } from '../source.ts';
 import {
   type Algorithm,
   type Block,
+  type LabelledStep,
   mapBlocks,
   type PcalLocation,
   type Process,
   type Routine,
   type Statement,
-  type Step,
 } from './tree.ts';
 
 export interface AddedLabel {
@@ -239,7 +239,7 @@ function groupIntoSteps({ statements }: Block): Block {
   const inner = statements.map((statement) => mapBlocks(statement, groupIntoSteps));
   const first = inner.findIndex(({ label }) => label !== undefined);
   if (first < 0) return { statements: inner, steps: [] };
-  const steps: (Step & { readonly statements: Statement[] })[] = [];
+  const steps: (LabelledStep & { readonly statements: Statement[] })[] = [];
   for (const statement of inner.slice(first)) {
     const { label, at } = statement;
     if (label === undefined) steps.at(-1)?.statements.push(statement);

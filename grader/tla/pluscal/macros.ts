@@ -3,11 +3,11 @@ import { TlaError } from '../errors.ts';
 import { concat, type Snippet, substitute, withoutFirst } from './snippet.ts';
 import {
   type Algorithm,
-  type Assignment,
   type Macro,
   mapBlocks,
   mapSnippets,
   type PcalLocation,
+  type PlusCalAssignment,
   type Process,
   type Routine,
   type Statement,
@@ -83,10 +83,10 @@ function instantiate(
 
 /** `x := 1` with `f[i]` for `x` is `f[i] := 1`. */
 function substituteTarget(
-  assignment: Assignment,
+  assignment: PlusCalAssignment,
   values: ReadonlyMap<string, Snippet>,
   macro: PcalLocation,
-): Assignment {
+): PlusCalAssignment {
   const { name, part, value } = assignment;
   const target = values.get(name);
   if (target === undefined) return assignment;

@@ -8,7 +8,6 @@ import { generated, namesIn, type Snippet, substitute } from './snippet.ts';
 import {
   type Algorithm,
   type Block,
-  type Declaration,
   isProcess,
   mapBlocks,
   mapSnippets,
@@ -16,6 +15,7 @@ import {
   type Process,
   type Routine,
   type Statement,
+  type VariableDeclaration,
 } from './tree.ts';
 
 /** The kinds of symbols, in the order in which they are renamed. */
@@ -91,7 +91,7 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): PcalSymbol[] 
     }
     symbols.push({ kind, name, routine, at, uniqueName: name });
   };
-  const declare = (kind: Kind, declarations: readonly Declaration[], routine?: Routine) => {
+  const declare = (kind: Kind, declarations: readonly VariableDeclaration[], routine?: Routine) => {
     for (const { name, at } of declarations) add(kind, name, at, routine);
   };
   const labels = ({ statements, steps }: Block, routine: Routine) => {
@@ -157,7 +157,7 @@ class Renamer {
     const name =
       this.#symbols.find(({ at }) => at === routine.at && routine.kind !== 'main')?.uniqueName ??
       '';
-    const declared = (declarations: readonly Declaration[]) =>
+    const declared = (declarations: readonly VariableDeclaration[]) =>
       declarations.map((declaration) => ({
         ...declaration,
         name: this.#variable(declaration.name),

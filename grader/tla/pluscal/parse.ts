@@ -7,16 +7,16 @@ import { EMPTY_SNIPPET, type Snippet } from './snippet.ts';
 import { ENDS_STATEMENTS, NO_SEMICOLON, RESERVED, TokenReader } from './token-reader.ts';
 import type {
   Algorithm,
-  Assignment,
   Block,
-  Declaration,
   Fairness,
   Macro,
+  PlusCalAssignment,
   Process,
   Relation,
   Routine,
   Statement,
   StatementOf,
+  VariableDeclaration,
 } from './tree.ts';
 
 /** Labels that the translation uses itself. */
@@ -127,11 +127,11 @@ class Parser {
     return this.#input.is('variable') || this.#input.is('variables');
   }
 
-  #variables(): Declaration[] {
+  #variables(): VariableDeclaration[] {
     if (!this.#startsVariables())
       this.#input.failExpected('"variables" or the beginning of the body');
     this.#input.take();
-    const declarations: Declaration[] = [];
+    const declarations: VariableDeclaration[] = [];
     while (!this.#input.isOneOf(NO_SEMICOLON)) {
       declarations.push(this.#declaration('the name of a variable'));
       this.#input.expectSeparator();
@@ -139,7 +139,7 @@ class Parser {
     return declarations;
   }
 
-  #declaration(what: string): Declaration {
+  #declaration(what: string): VariableDeclaration {
     const at = this.#input.name(what);
     const hasValue = this.#input.is('=') || this.#input.is('\\in');
     const relation = hasValue ? this.#relation() : '=';
@@ -148,7 +148,9 @@ class Parser {
   }
 
   /** Procedure variables need a single initial value, because each call assigns it. */
-  #requireSingleValue(declarations: readonly Declaration[]): readonly Declaration[] {
+  #requireSingleValue(
+    declarations: readonly VariableDeclaration[],
+  ): readonly VariableDeclaration[] {
     for (const { name, at, relation } of declarations)
       if (relation !== '=')
         throw new TlaError(
@@ -189,7 +191,7 @@ class Parser {
     const at = this.#input.expect('procedure');
     const name = this.#input.name('the name of the procedure').text;
     this.#input.expect('(');
-    const params: Declaration[] = [];
+    const params: VariableDeclaration[] = [];
     if (!this.#input.is(')'))
       do params.push(this.#declaration('the name of a parameter'));
       while (this.#input.accept(','));
@@ -463,7 +465,7 @@ class Parser {
 
   #assign(): Statement {
     const at = this.#input.peek();
-    const assignments: Assignment[] = [];
+    const assignments: PlusCalAssignment[] = [];
     do {
       const { text: name } = this.#input.name('a statement');
       const part = this.#input.optionalExpression();

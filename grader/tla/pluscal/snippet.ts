@@ -5,7 +5,7 @@
  */
 import type { Token } from '../syntax/lex.ts';
 
-export interface Word {
+export interface SourceWord {
   /** The source text; a string includes its quotes. */
   readonly text: string;
   /** Counted from 0, with tabs expanded to multiples of 8. */
@@ -14,7 +14,7 @@ export interface Word {
   readonly kind: 'name' | 'builtin' | 'string' | 'symbol';
 }
 
-type Line = readonly Word[];
+type Line = readonly SourceWord[];
 
 /** Lines of words, the first of which starts in column 0. Lines between may be empty. */
 export type Snippet = readonly Line[];
@@ -23,9 +23,9 @@ export const EMPTY_SNIPPET: Snippet = [];
 
 const blanks = (count: number) => ' '.repeat(Math.max(0, count));
 
-const endOf = ({ column, text }: Word) => column + text.length;
+const endOf = ({ column, text }: SourceWord) => column + text.length;
 
-const shifted = (line: Line, by: number): Word[] =>
+const shifted = (line: Line, by: number): SourceWord[] =>
   line.map((word) => ({ ...word, column: word.column + by }));
 
 function flushLeft(lines: Snippet): Snippet {
@@ -35,7 +35,7 @@ function flushLeft(lines: Snippet): Snippet {
 
 export function snippetOf(tokens: readonly Token[]): Snippet {
   const firstLine = tokens[0]?.line ?? 0;
-  const lines: Word[][] = [];
+  const lines: SourceWord[][] = [];
   for (const { source, line, indent, kind, offset, endOffset } of tokens) {
     while (lines.length <= line - firstLine) lines.push([]);
     lines.at(-1)?.push({
@@ -121,11 +121,11 @@ export function withoutFirst([first = [], ...rest]: Snippet): Snippet {
 }
 
 /** The words that may be variables, which excludes strings, field names and bound names. */
-function freeWords(snippet: Snippet): Set<Word> {
+function freeWords(snippet: Snippet): Set<SourceWord> {
   const words = snippet.flat();
-  const free = new Set<Word>();
+  const free = new Set<SourceWord>();
   for (let at = 0; at < words.length; at++) {
-    const word = words[at] as Word;
+    const word = words[at] as SourceWord;
     const afterName = words[at + 2]?.text ?? '';
     if (word.text === '.') at++;
     else if ((word.text === '[' || word.text === ',') && [':', '|->', '↦'].includes(afterName))
@@ -135,12 +135,12 @@ function freeWords(snippet: Snippet): Set<Word> {
   return free;
 }
 
-export function namesIn(snippet: Snippet): Word[] {
+export function namesIn(snippet: Snippet): SourceWord[] {
   return [...freeWords(snippet)].filter(({ kind }) => kind === 'name' || kind === 'builtin');
 }
 
 /** The word above that a line is aligned with, if any: when it moves, so does the line. */
-function anchorOf(snippet: Snippet, index: number): Word | undefined {
+function anchorOf(snippet: Snippet, index: number): SourceWord | undefined {
   const column = snippet[index]?.[0]?.column;
   if (column === undefined) return undefined;
   for (let above = index - 1; above >= 0; above--) {
@@ -153,7 +153,7 @@ function anchorOf(snippet: Snippet, index: number): Word | undefined {
 /** Shifts the lines of a snippet by as much as their anchors have moved. */
 class LineAligner {
   readonly #snippet: Snippet;
-  readonly #columns = new Map<Word, number>();
+  readonly #columns = new Map<SourceWord, number>();
 
   constructor(snippet: Snippet) {
     this.#snippet = snippet;
@@ -167,7 +167,7 @@ class LineAligner {
     return Math.max(by, -(this.#snippet[index]?.[0]?.column ?? 0));
   }
 
-  note(word: Word, column: number): void {
+  note(word: SourceWord, column: number): void {
     this.#columns.set(word, column);
   }
 }
@@ -182,16 +182,16 @@ export function substitute(
   { parentheses }: { readonly parentheses: boolean },
 ): Snippet {
   const free = freeWords(snippet);
-  const replaced = (word: Word) => (free.has(word) ? replacements.get(word.text) : undefined);
+  const replaced = (word: SourceWord) => (free.has(word) ? replacements.get(word.text) : undefined);
   const [only, ...others] = snippet.flat();
   if (only === undefined) return snippet;
   if (others.length === 0) return replaced(only) ?? snippet;
 
   const aligner = new LineAligner(snippet);
-  const lines: Word[][] = [];
+  const lines: SourceWord[][] = [];
   for (const [index, line] of snippet.entries()) {
     let by = aligner.shiftOf(index);
-    let current: Word[] = [];
+    let current: SourceWord[] = [];
     lines.push(current);
     for (const word of line) {
       const column = word.column + by;
@@ -216,7 +216,7 @@ export function substitute(
           current.push({ ...next, column: next.column + shift });
         }
       }
-      let end = endOf(current.at(-1) as Word);
+      let end = endOf(current.at(-1) as SourceWord);
       if (open) {
         current.push({ text: ')', column: end, kind: 'symbol' });
         end++;

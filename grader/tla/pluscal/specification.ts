@@ -10,22 +10,22 @@ import { concat, generated, join, type Snippet, textOf } from './snippet.ts';
 import {
   type Algorithm,
   type Block,
-  type Declaration,
   hasSteps,
   type Process,
   processesOf,
   type Routine,
+  type VariableDeclaration,
 } from './tree.ts';
 
 export const LINE_WIDTH = 78;
 
 /** The optional parts of a translation. An algorithm that is one infinite loop needs neither. */
-export interface ProgramParts {
+export interface TranslationParts {
   readonly pc: boolean;
   readonly end: boolean;
 }
 
-export function featuresOf(algorithm: Algorithm): ProgramParts {
+export function featuresOf(algorithm: Algorithm): TranslationParts {
   const { threads, procedures, jumps } = algorithm;
   const shapes = threads.map(({ body }) => shapeOf(body));
   const hasFairLabels = [...threads, ...procedures].some(
@@ -76,7 +76,7 @@ class SpecificationWriter {
   readonly #algorithm: Algorithm;
   readonly #options: TranslationOptions;
   readonly #width: number;
-  readonly #features: ProgramParts;
+  readonly #features: TranslationParts;
   readonly #processes: readonly Process[];
   readonly #isMultiprocess: boolean;
   /** Variables of the algorithm, and those of its procedures and processes. */
@@ -92,7 +92,8 @@ class SpecificationWriter {
     this.#features = featuresOf(algorithm);
     this.#processes = processesOf(algorithm);
     this.#isMultiprocess = this.#processes.length > 0;
-    const names = (declarations: readonly Declaration[]) => declarations.map(({ name }) => name);
+    const names = (declarations: readonly VariableDeclaration[]) =>
+      declarations.map(({ name }) => name);
     const pc = this.#features.pc ? ['pc'] : [];
     this.#global = [
       ...(pcLast ? [] : pc),
@@ -223,7 +224,7 @@ class SpecificationWriter {
     ];
   }
 
-  #initial(declaration: Declaration): string[] {
+  #initial(declaration: VariableDeclaration): string[] {
     const { name, relation } = declaration;
     const value = initialValue(declaration);
     const [open, close] = needsParentheses(value) ? ['(', ')'] : ['', ''];

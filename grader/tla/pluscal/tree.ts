@@ -8,7 +8,7 @@ export interface PcalLocation extends TlaLocation {
 }
 
 /** `x[i] := 1`. */
-export interface Assignment {
+export interface PlusCalAssignment {
   readonly name: string;
   /** The subscript `[i]`; empty if the whole variable is assigned. */
   readonly part: Snippet;
@@ -18,11 +18,11 @@ export interface Assignment {
 /** The statements that continue the enclosing step, followed by the labelled steps. */
 export interface Block {
   readonly statements: readonly Statement[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly LabelledStep[];
 }
 
 /** An atomic step: a label and its statements. */
-export interface Step {
+export interface LabelledStep {
   readonly label: string;
   readonly at: PcalLocation;
   readonly statements: readonly Statement[];
@@ -34,7 +34,7 @@ export type Statement = {
   readonly macro?: PcalLocation | undefined;
   readonly label?: string | undefined;
 } & (
-  | { readonly kind: 'assign'; readonly assignments: readonly Assignment[] }
+  | { readonly kind: 'assign'; readonly assignments: readonly PlusCalAssignment[] }
   | { readonly kind: 'if'; readonly test: Snippet; readonly blocks: readonly [Block, Block] }
   | { readonly kind: 'either'; readonly blocks: readonly Block[] }
   | { readonly kind: 'while'; readonly test: Snippet; readonly blocks: readonly [Block] }
@@ -65,7 +65,7 @@ export type StatementOf<Kind extends Statement['kind']> = Extract<
 
 export type Relation = '=' | '\\in';
 
-export interface Declaration {
+export interface VariableDeclaration {
   readonly name: string;
   readonly at: PcalLocation;
   readonly relation: Relation;
@@ -86,8 +86,8 @@ export interface Routine {
   /** Empty for `main`. */
   readonly name: string;
   readonly at: PcalLocation;
-  readonly params: readonly Declaration[];
-  readonly variables: readonly Declaration[];
+  readonly params: readonly VariableDeclaration[];
+  readonly variables: readonly VariableDeclaration[];
   readonly body: Block;
   /** Labels with a `+`: strongly fair. */
   readonly plus: readonly string[];
@@ -110,7 +110,7 @@ export interface Process extends Routine {
 export interface Algorithm {
   readonly name: string;
   readonly isFair: boolean;
-  readonly variables: readonly Declaration[];
+  readonly variables: readonly VariableDeclaration[];
   readonly definitions: Snippet;
   readonly macros: readonly Macro[];
   readonly procedures: readonly Routine[];

@@ -3,7 +3,7 @@
  * single states. The breadth-first search, the simulator and the explorer choose the states.
  */
 import { compile } from '../compile/compile.ts';
-import type { Action, Host, Program, ProgramParts } from '../compile/program.ts';
+import type { Action, CompiledProgram, Host, ProgramParts } from '../compile/program.ts';
 import { asTlaError, TlaError } from '../errors.ts';
 import type { Model, NamedFormula } from '../model.ts';
 import type { Core } from '../semantic/core.ts';
@@ -63,7 +63,7 @@ export class Evaluator implements Host {
   readonly next: Int32Array;
   /** The registers of `TLCSet` and `TLCGet`. */
   readonly registers = new Map<Value, Value>();
-  program: Program;
+  program: CompiledProgram;
   /** Called for each state that the program emits. */
   found: (multiplicity: number) => void = ignore;
   /** While set, operators that depend on the order of expansion throw `SpeculationAborted`. */
@@ -170,7 +170,7 @@ export class Evaluator implements Host {
   // --- error locations
 
   /** Compiles the program again with location tracking, which is slow. */
-  compileWithLocations(): Program {
+  compileWithLocations(): CompiledProgram {
     return compile(this.#parts, this, { trackLocations: true });
   }
 
@@ -178,7 +178,7 @@ export class Evaluator implements Host {
    * Finds the location of an error by running `retry` on a program that tracks locations. Rethrows
    * errors of the checker itself.
    */
-  locateError(error: unknown, retry: (program: Program) => void): TlaError {
+  locateError(error: unknown, retry: (program: CompiledProgram) => void): TlaError {
     const tlaError = asTlaError(error);
     try {
       if (tlaError.place === undefined)
@@ -266,7 +266,7 @@ export class Evaluator implements Host {
 
   /** @throws {TlaError} with a location */
   constant(node: Core): Value {
-    const value = (program: Program) => program.expressions.get(node)?.() as Value;
+    const value = (program: CompiledProgram) => program.expressions.get(node)?.() as Value;
     try {
       return value(this.program);
     } catch (error) {
@@ -303,7 +303,7 @@ export class Evaluator implements Host {
   }
 }
 
-function executeMove(move: Move, program: Program): void {
+function executeMove(move: Move, program: CompiledProgram): void {
   program.clearNext();
   if (move.kind === 'init') program.init();
   else {

@@ -9,7 +9,7 @@ export type ConfigValue =
   | { readonly model: string }
   | { readonly set: readonly ConfigValue[] };
 
-export interface Assignment {
+export interface ConstantAssignment {
   readonly name: string;
   readonly value: ConfigValue;
   /** `N = [Module]3`: only the N of that module. */
@@ -30,7 +30,7 @@ export interface Named {
 }
 
 export interface Config {
-  readonly assignments: readonly Assignment[];
+  readonly assignments: readonly ConstantAssignment[];
   readonly overrides: readonly Override[];
   readonly specification: Named | undefined;
   readonly init: Named | undefined;
@@ -151,7 +151,7 @@ export function parseConfig(source: Source): Config {
     return name;
   };
 
-  const assignments: Assignment[] = [];
+  const assignments: ConstantAssignment[] = [];
   const overrides: Override[] = [];
   const lists: Record<string, Named[]> = {};
   let checkDeadlock = true;

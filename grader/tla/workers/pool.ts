@@ -22,14 +22,14 @@ const AHEAD_STATES = 4 * SLICE_STATES_MAX;
 /** After this long the search does a helper's work itself, so it never depends on a helper. */
 const HELPER_TIMEOUT_MS = 250;
 
-export interface WorkerPoolOptions {
+export interface ExpansionPoolOptions {
   /** The number of threads, including the main one. */
   readonly workers: number;
   readonly texts: ModelTexts;
   readonly start: (setup: HelperSetup) => HelperThread;
 }
 
-export class WorkerPool implements ExpansionSource {
+export class ExpansionPool implements ExpansionSource {
   /** Why the search fell back to one thread, if it did. */
   #abortReason: string | undefined;
   readonly #search: Search;
@@ -50,7 +50,7 @@ export class WorkerPool implements ExpansionSource {
   #isOverdue = false;
 
   /** @param search its evaluator must use shared values */
-  constructor(search: Search, { workers, texts, start }: WorkerPoolOptions) {
+  constructor(search: Search, { workers, texts, start }: ExpansionPoolOptions) {
     const { evaluator, stateSpace } = search;
     const { model, isTemporal, sharedValues: values } = evaluator;
     const { seed, environment } = evaluator.stats.options;

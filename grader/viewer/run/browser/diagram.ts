@@ -6,7 +6,7 @@
 import { formatBareSeconds } from '../../../results/text.ts';
 import { type Attributes, appendSvg, createElement } from '../../shared/browser/dom.ts';
 import type { PageEvent } from '../data.ts';
-import type { Arrow, Band, Operation, Rows } from './model.ts';
+import type { Arrow, Band, ClientOperation, Rows } from './model.ts';
 import { rowTextOf } from './row-text.ts';
 import type { RunModel } from './run.ts';
 import { drawSymbol } from './symbols.ts';
@@ -25,7 +25,7 @@ export interface DiagramState {
   readonly rows: Rows;
   readonly arrows: readonly Arrow[];
   readonly bands: readonly Band[];
-  readonly operations: readonly Operation[];
+  readonly operations: readonly ClientOperation[];
   /** The indices of the events that match the search. */
   readonly matches: ReadonlySet<number>;
   /** By event index: 1 for the events that happened before the selected one. */
@@ -209,7 +209,7 @@ export class Diagram {
   }
 
   #drawOperation(
-    { lane, from, to, isOpen, slot, part }: Operation,
+    { lane, from, to, isOpen, slot, part }: ClientOperation,
     y: (row: number) => number,
   ): void {
     const x = this.#x(lane) + BAND_PX / 2 + 2 + 6 * slot;

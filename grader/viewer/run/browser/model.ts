@@ -218,7 +218,7 @@ const formatOffset = (ms: number) => `${ms > 0 ? '+' : '−'}${Math.abs(ms)} ms`
 /**
  * A client operation from invocation to completion. An indeterminate one extends to the last row.
  */
-export interface Operation {
+export interface ClientOperation {
   readonly lane: number;
   readonly from: number;
   readonly to: number;
@@ -229,8 +229,8 @@ export interface Operation {
   readonly call: number;
 }
 
-export function operationsOf(run: RunModel, rows: Rows): Operation[] {
-  const operations: Operation[] = [];
+export function operationsOf(run: RunModel, rows: Rows): ClientOperation[] {
+  const operations: ClientOperation[] = [];
   const open = new Map<number, number>();
   const slots = new Map<number, number>();
   const finish = (call: number, end: number | undefined) => {
