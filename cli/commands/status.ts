@@ -45,13 +45,14 @@ export const command = defineCommand({
       showProgress(ui, root, lab);
       return 0;
     }
+    ui.out(ui.style.colours.bold(`${cluster.scenario} is up, variant ${cluster.seed}`));
+    const exitCode = await showCluster(ui, root, { slug: lab.slug });
     // The work folder may not exist, because a manual repair needs no `lab start`.
     if (existsSync(join(workFolder(root, lab.slug), lab.entry))) {
-      showProgress(ui, root, lab);
       ui.out('');
+      showProgress(ui, root, lab);
     }
-    ui.out(ui.style.colours.bold(`${cluster.scenario} is up, variant ${cluster.seed}`));
-    return showCluster(ui, root, { slug: lab.slug });
+    return exitCode;
   },
 });
 

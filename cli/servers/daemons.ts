@@ -20,12 +20,13 @@ import type {
 } from '../../grader/runners/servers/daemon-protocol.ts';
 import type { Reply } from '../../grader/servers/harness/drill/requests.ts';
 import { errorOf } from '../../grader/servers/harness/drill/requests.ts';
-import { startTimeOf } from '../../grader/servers/harness/machines/process-tree.ts';
+import { signal, startTimeOf } from '../../grader/servers/harness/machines/process-tree.ts';
+import { reapClustersOf } from '../../grader/servers/harness/machines/registry.ts';
 import { waitFor } from '../../grader/servers/wait.ts';
 import { nearest, UsageError } from '../terminal/errors.ts';
 
 const DAEMON_FILE = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'daemon.js');
-const EXIT_WITHIN_MS = 20_000;
+const EXIT_WITHIN_MS = 10_000;
 
 export interface RunningCluster extends ClusterInfo {
   /** The lab's slug, or the system's name for `lab up --healthy`. */
@@ -116,11 +117,16 @@ export function findCluster(root: string, lab?: string): RunningCluster {
   throw new UsageError({ what: `no cluster of ${lab} is up`, value: lab, allowed, todo });
 }
 
-/** Stops a cluster, and resolves once its daemon has cleaned up and exited. */
+/** Stops a cluster, and resolves once nothing is left of it. A daemon that hangs is killed. */
 export async function stopDaemon(root: string, cluster: RunningCluster): Promise<void> {
-  await sendToDaemon(cluster, { type: 'down' }).catch(() => undefined);
+  void sendToDaemon(cluster, { type: 'down' }).catch(() => undefined);
   const isGone = () => startTimeOf(cluster.pid) !== cluster.startedAt;
-  await waitFor('the cluster to end', isGone, { withinMs: EXIT_WITHIN_MS });
+  const waitUntilGone = () => waitFor('the cluster to end', isGone, { withinMs: EXIT_WITHIN_MS });
+  await waitUntilGone().catch(() => {
+    if (!isGone()) signal(cluster.pid, 'SIGKILL');
+    return waitUntilGone();
+  });
+  reapClustersOf(cluster);
   removeStateFile(root, cluster.lab);
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NodeHealth } from '../../grader/servers/harness/cluster/health.ts';
+import type { WriteStats } from '../../grader/servers/harness/cluster/traffic.ts';
 import { formatStatus } from './status-table.ts';
 
 const nodes: NodeHealth[] = [
@@ -27,4 +28,12 @@ test('without a read, it is not claimed that nothing is lost', () => {
   expect(formatStatus({ nodes, tally: { ...counts, lost: [] } }).at(-1)).toContain(
     '(no read works)',
   );
+});
+
+test('a loss is still shown when no read works, and once when all nodes agree', () => {
+  const summaryOf = (losses: Pick<WriteStats, 'lost' | 'lastLostCount'>) =>
+    formatStatus({ nodes, tally: { ...counts, ...losses } }).join(' ');
+  expect(summaryOf({ lost: [], lastLostCount: 166 })).toContain('(166 LOST when last read)');
+  const lost = ['n1', 'n5'].map((node) => ({ node, count: 9 }));
+  expect(summaryOf({ lost })).toContain('(9 LOST on each of n1, n5)');
 });

@@ -29,22 +29,21 @@ function formatNodes(nodes: readonly NodeHealth[]): string[] {
   );
 }
 
-function formatWriteStats({
-  acknowledged,
-  refused,
-  unknown,
-  lost,
-  longestGapMs,
-  isWriting,
-}: WriteStats): string[] {
-  const losses = lost
-    .filter(({ count }) => count > 0)
-    .map(({ node, count }) => `${count} LOST on ${node}`);
-  const lossSummary = lost.length === 0 ? 'no read works' : losses.join(', ') || 'none lost';
+function describeLosses({ lost, lastLostCount = 0 }: WriteStats): string {
+  if (lost.length === 0)
+    return lastLostCount > 0 ? `${lastLostCount} LOST when last read` : 'no read works';
+  const losses = lost.filter(({ count }) => count > 0);
+  if (losses.length > 1 && lost.every(({ count }) => count === losses[0]?.count))
+    return `${losses[0]?.count} LOST on each of ${losses.map(({ node }) => node).join(', ')}`;
+  return losses.map(({ node, count }) => `${count} LOST on ${node}`).join(', ') || 'none lost';
+}
+
+function formatWriteStats(stats: WriteStats): string[] {
+  const { acknowledged, refused, unknown, longestGapMs, isWriting } = stats;
   const gap = `longest gap ${(longestGapMs / 1000).toFixed(1)} s`;
   const end = isWriting ? '' : '; the clients have finished';
   return wrap(
-    `${acknowledged} acknowledged (${lossSummary}), ${refused} refused, ${unknown} unknown; ${gap}${end}`,
+    `${acknowledged} acknowledged (${describeLosses(stats)}), ${refused} refused, ${unknown} unknown; ${gap}${end}`,
     80,
   );
 }

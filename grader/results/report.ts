@@ -53,7 +53,7 @@ export interface Finding {
   readonly lookAt?: string;
   /** The virtual time at which the failure ended the run. */
   readonly atMs: number;
-  /** Up to six events that lead to the failure. The grader fills this in from the trace. */
+  /** The few events that lead to the failure. The grader fills this in from the trace. */
   readonly story?: readonly StoryEvent[];
 }
 

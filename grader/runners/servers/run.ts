@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { AnyServerScenario } from '../../lab/scenario.ts';
 import type { Isolation } from '../../os/isolation.ts';
-import type { Failure, SeedResult, StoryEvent } from '../../results/report.ts';
+import type { Failure, SeedResult } from '../../results/report.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import { ClientError, ServerError } from '../../servers/common.ts';
 import type { Servers } from '../../servers/harness/cluster/servers.ts';
@@ -16,6 +16,7 @@ import { describeOverload } from '../../servers/harness/machines/load.ts';
 import { type Backend, describeCapabilities } from '../../servers/harness/machines/machine.ts';
 import type { System } from '../../servers/system.ts';
 import { InfrastructureError } from '../../servers/wait.ts';
+import { storyOf } from './story.ts';
 
 export interface ScenarioRun {
   readonly system: System;
@@ -35,11 +36,9 @@ export interface ScenarioRun {
   readonly onVerdict?: (result: SeedResult) => Promise<void>;
 }
 
-const STORY_EVENTS_MAX = 6;
 /** If this process stalls for longer, missed deadlines prove nothing about the submission. */
 const STALL_MS = 4000;
 const SAVED_LOG_LINES = 400;
-const STORY_TEXT_MAX = 140;
 
 /** Runs a scenario against a submission. */
 export function runOnServers(
@@ -77,6 +76,8 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
   if (missing.length > 0)
     return undecided(seed, `${backend.description}: no ${describeCapabilities(missing)}`);
   const stopWatchingStalls = watchStalls();
+  const aborted = rejectOnAbort(run.signal);
+  const whenAborted = aborted.catch(() => {});
   let cluster: Servers | undefined;
   let drill: Drill | undefined;
   let close: (() => Promise<void>) | undefined;
@@ -87,7 +88,7 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
       const attached = run.attach(cluster, (text) => drill?.recordOutput(text));
       close = attached.close;
       drill = new Drill({ seed, cluster, ...attached });
-      await Promise.race([scenario.run(drill), rejectOnAbort(run.signal)]);
+      await Promise.race([scenario.run(drill), aborted]);
     } catch (thrown) {
       error = thrown;
     }
@@ -95,7 +96,8 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
     const shouldSave = outcome.verdict !== 'passed' && recordDir !== undefined;
     const result = shouldSave ? { ...outcome, onServers: { record: recordDir } } : outcome;
     await close?.();
-    await drill?.end();
+    // An operator may have frozen a server, whose clients then end only with the cluster.
+    await Promise.race([drill?.end(), whenAborted]);
     if (shouldSave) await saveRecord(recordDir, cluster, drill?.record ?? [], result);
     if (!run.signal?.aborted) await run.onVerdict?.(result);
     return result;
@@ -168,27 +170,10 @@ export function undecided(seed: number, reason: string): SeedResult {
 }
 
 function failed(seed: number, failure: Failure, drill: Drill | undefined): SeedResult {
-  const finding = { ...failure, atMs: drill?.nowMs ?? 0, story: storyOf(drill?.record ?? []) };
+  const story = storyOf(drill?.record ?? [], failure.evidence);
+  const finding = { ...failure, atMs: drill?.nowMs ?? 0, story };
   const notes = drill && drill.notes.length > 0 ? { notes: drill.notes } : {};
   return { ...emptyResult(seed), verdict: 'failed', finding, ...notes };
-}
-
-/** Selects the first steps of the scenario and the last changes by the submission. */
-function storyOf(record: readonly RecordLine[]): StoryEvent[] {
-  // Statements that differ only in their values are represented by the last one.
-  const withoutValues = (text: string) => text.split('  [')[0];
-  const notable = record
-    .filter(({ isTold }) => isTold)
-    .filter(
-      (line, i, all) =>
-        !all.slice(i + 1).some(({ text }) => withoutValues(text) === withoutValues(line.text)),
-    );
-  const events =
-    notable.length <= STORY_EVENTS_MAX ? notable : [...notable.slice(0, 2), ...notable.slice(-4)];
-  return events.map(({ atMs, text }) => ({
-    atMs,
-    text: text.length > STORY_TEXT_MAX ? `${text.slice(0, STORY_TEXT_MAX - 1)}…` : text,
-  }));
 }
 
 /** Starts measuring. The returned function stops it and gives the longest stall in milliseconds. */

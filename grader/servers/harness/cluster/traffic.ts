@@ -21,6 +21,8 @@ export interface WriteStats {
   readonly unknown: number;
   /** The acknowledged writes that are missing on each writable node that answered a read. */
   readonly lost: readonly { readonly node: NodeId; readonly count: number }[];
+  /** If no read works, the number of missing writes at the last one that did. */
+  readonly lastLostCount?: number;
   /** The longest time without an acknowledgement, including the current gap. */
   readonly longestGapMs: number;
   readonly isWriting: boolean;
@@ -35,6 +37,7 @@ export class Traffic {
   /** When several nodes claim to take writes, each gets a client. */
   #writableNodes: readonly NodeId[];
   #stoppedAtMs: number | undefined;
+  #lastLostCount = 0;
 
   private constructor(cluster: Servers, first: NodeId) {
     this.#cluster = cluster;
@@ -82,14 +85,15 @@ export class Traffic {
       const stored = new Set(await within(node, READ_WITHIN_MS, this.#cluster.writes.read(node)));
       return [{ node, count: ok.filter(({ id }) => !stored.has(id)).length }];
     };
-    const lost = await Promise.all(
-      writableNodesOf(health).map((node) => lostOn(node).catch(() => [])),
-    );
+    const reads = writableNodesOf(health).map((node) => lostOn(node).catch(() => []));
+    const lost = (await Promise.all(reads)).flat();
+    if (lost.length > 0) this.#lastLostCount = Math.max(...lost.map(({ count }) => count));
     return {
       acknowledged: ok.length,
       refused,
       unknown: answered.length - ok.length - refused,
-      lost: lost.flat(),
+      lost,
+      ...(lost.length === 0 ? { lastLostCount: this.#lastLostCount } : {}),
       longestGapMs: timesMs.reduce(
         (longest, atMs, i) => Math.max(longest, atMs - (timesMs[i - 1] ?? 0)),
         0,

@@ -25,6 +25,8 @@ import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 export interface RecordLine extends StoryEvent {
   /** Whether the line may appear in a story: faults, annotations and the submission's changes. */
   readonly isTold: boolean;
+  /** Whether the scenario wrote the line, and not the submission. */
+  readonly isAnnotation?: boolean;
 }
 
 export interface RunbookCallOptions {
@@ -98,7 +100,7 @@ export class Drill<C extends Servers = Servers> {
 
   /** Adds an annotation to the story, such as a fault or a step of the scenario. */
   note(text: string): void {
-    this.#addLine(text, true);
+    this.record.push({ atMs: this.nowMs, text, isTold: true, isAnnotation: true });
   }
 
   /** Adds a measurement, which is printed below the result. */

@@ -162,7 +162,7 @@ function reapLeftovers(): void {
   for (const { folder, orphan } of clusterFolders()) if (orphan) removeFolder(folder);
 }
 
-/** Removes the clusters of one process. The reaper calls this after that process has exited. */
+/** Removes the clusters of one process. Call it only after that process has exited. */
 export function reapClustersOf(owner: Owner): void {
   for (const { folder, owner: found } of clusterFolders()) {
     if (found?.pid === owner.pid && found.startedAt === owner.startedAt) removeFolder(folder);

@@ -1,10 +1,12 @@
 /** SQL connections through `pg`, with the errors and number types that `api.ts` documents. */
 import pg from 'pg';
 import type { Address } from '../../harness/machines/machine.ts';
+import { within } from '../../wait.ts';
 import { type PgSession, SqlError, type SqlNotice, type SqlResult, type SqlRow } from './api.ts';
 import { password as ownPassword } from './password.ts';
 
 const CONNECT_WITHIN_MS = 5000;
+const CLOSE_WITHIN_MS = 2000;
 const INT8 = 20;
 const NUMERIC = 1700;
 /** The SQLSTATEs for connection failures, which the driver reports without one. */
@@ -97,7 +99,10 @@ export class SqlSession implements PgSession {
 
   async close(): Promise<void> {
     this.isLost = true;
-    await this.#client.end().catch(() => {});
+    // A frozen server never closes its side of the connection.
+    await within('a connection to close', CLOSE_WITHIN_MS, this.#client.end()).catch(() =>
+      this.#client.connection.stream.destroy(),
+    );
   }
 }
 

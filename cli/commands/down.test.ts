@@ -1,0 +1,59 @@
+/** `lab down` ends a cluster after any fault. A system whose servers are missing is skipped. */
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { ROOT } from '../../grader/os/paths.ts';
+import { openBackend } from '../../grader/servers/backend.ts';
+import { listProcesses } from '../../grader/servers/harness/machines/process-tree.ts';
+import { findCluster } from '../servers/daemons.ts';
+
+const OPTIONS = { tags: ['long'], timeout: 180_000 };
+
+async function startCluster(...words: string[]) {
+  const cwd = mkdtempSync(join(tmpdir(), 'faultlab-down-'));
+  writeFileSync(join(cwd, 'package.json'), '{"name": "faultlab"}');
+  const env = { FAULTLAB_BACKEND: 'local' };
+  const lab = (...args: string[]) =>
+    execa(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), ...args], { cwd, env });
+  onTestFinished(async () => {
+    await lab('down');
+    rmSync(cwd, { recursive: true });
+  });
+  await lab('up', ...words);
+  const { pid, socket } = findCluster(cwd);
+  const folder = dirname(socket);
+  async function expectDownEndsAll() {
+    expect((await lab('down')).stdout).toContain('nothing is left of it');
+    expect(existsSync(folder)).toBe(false);
+    const isLeft = (each: { cwd: string; command: string }) =>
+      each.cwd.startsWith(folder) || each.command.includes(folder);
+    expect(listProcesses().filter(isLeft)).toEqual([]);
+  }
+  return { lab, pid, expectDownEndsAll };
+}
+
+describe.for(['postgres', 'etcd', 'redis'] as const)('%s', async (system) => {
+  const skipReason = await openBackend(system, 'local').then(
+    () => undefined,
+    (error: Error) => error.message,
+  );
+  if (skipReason !== undefined) console.warn(`skipped, no local ${system}: ${skipReason}`);
+
+  test.skipIf(skipReason)('nodes that are frozen, cut, killed or wiped end', OPTIONS, async () => {
+    const { lab, expectDownEndsAll } = await startCluster(system, '--healthy');
+    await lab('status', system);
+    for (const fault of ['n1 cut', 'n1 freeze', 'n2 kill', 'n2 wipe', 'n3 freeze'])
+      await lab('shell', system, ...fault.split(' '));
+    await expectDownEndsAll();
+  });
+
+  // The daemon is the same for all systems.
+  if (system !== 'etcd') return;
+  test.skipIf(skipReason)('a daemon that hangs ends', OPTIONS, async () => {
+    const { pid, expectDownEndsAll } = await startCluster(system, '--healthy');
+    process.kill(pid, 'SIGSTOP');
+    await expectDownEndsAll();
+  });
+});
