@@ -16,7 +16,8 @@ import { kindOf } from '../sim/names.ts';
 import { copy, meter } from './copy.ts';
 import { settleDisk } from './disk.ts';
 import { createDeliver, createMethodCalls, reportCrash, runGuarded } from './dispatch.ts';
-import { hardenGlobals, installGlobals, type Timers } from './globals.ts';
+import { installGlobals, type Timers } from './globals.ts';
+import { hardenGlobals } from './harden.ts';
 import { type Incarnation, Incarnations, nextRandom } from './incarnation.ts';
 import {
   type BundleFactory,
@@ -40,6 +41,7 @@ export function install(
   const timers: Timers = installGlobals({
     wallMs: host.wallMs,
     monotonicMs: host.monotonicMs,
+    timeOriginMs: () => nodes.current.timeOriginMs,
     setTimer: host.setTimer,
     clearTimer: host.clearTimer,
     log: host.log,
@@ -81,7 +83,9 @@ export function install(
 
     boot(id, peers, methods, randomSeed) {
       const context = Object.freeze({ id, peers: Object.freeze(splitNames(peers)), ...services });
-      return startNode(host, nodes.begin(randomSeed), { modules, context, methods });
+      const incarnation = nodes.begin(randomSeed);
+      incarnation.timeOriginMs = host.wallMs() - host.monotonicMs();
+      return startNode(host, incarnation, { modules, context, methods });
     },
 
     fireTimer(id) {

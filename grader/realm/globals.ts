@@ -1,13 +1,16 @@
 /**
- * The globals of a realm: virtual timers, clocks, randomness and the console. Only the pure
- * built-ins remain, and nothing that gives access to real time, real randomness or shared memory.
- * Everything is then frozen, so that no state survives outside a node.
+ * The simulated globals of a realm: timers, clocks, randomness and the console. They behave as
+ * Node's do, which `globals.test.ts` checks; what is not simulated does not exist.
  */
 import { PendingMap } from '../sim/pending-map.ts';
+import { createConsole, formatLogLine } from './console.ts';
+import { createCrypto } from './crypto.ts';
 
 export interface GlobalsHost {
   wallMs(): number;
   monotonicMs(): number;
+  /** The wall-clock time at which the monotonic clock showed 0, as it was known at the boot. */
+  timeOriginMs(): number;
   setTimer(id: number, delayMs: number): void;
   clearTimer(id: number): void;
   log(text: string): void;
@@ -33,10 +36,21 @@ const DELAY_MS_MAX = 2 ** 31 - 1;
 /** The limit on pending timers per node, far above what a correct program needs. */
 export const TIMERS_MAX = 20_000;
 
+/** The method that `using` calls. Where V8 has no symbol for it, esbuild uses this one. */
+const DISPOSE: symbol = Symbol.dispose ?? Symbol.for('Symbol.dispose');
+
+type Callback = (...args: unknown[]) => unknown;
+
+interface TimerOptions extends Pick<Timer, 'delayMs' | 'repeats'> {
+  readonly args: readonly unknown[];
+}
+
 interface Timer {
   readonly run: () => unknown;
   readonly delayMs: number;
   readonly repeats: boolean;
+  /** A timer that was cleared cannot be refreshed. */
+  isCleared: boolean;
 }
 
 /** The timers of one incarnation. */
@@ -50,71 +64,78 @@ export function installGlobals(host: GlobalsHost): Timers {
 
   /** The handle that setTimeout returns. It converts to a number, and mimics Node's `Timeout`. */
   class Timeout {
-    #id: number;
+    readonly #id = timers.nextId++;
     readonly #timer: Timer;
-    constructor(timer: Timer) {
-      this.#timer = timer;
-      this.#id = start(timer);
+    #hasRef = true;
+    constructor(callback: Callback, { args, delayMs, repeats }: TimerOptions) {
+      const run = () => Reflect.apply(callback, this, args);
+      this.#timer = { run, delayMs, repeats, isCleared: false };
+      start(this.#id, this.#timer);
     }
     get id(): number {
       return this.#id;
     }
     ref(): this {
+      this.#hasRef = true;
       return this;
     }
     unref(): this {
+      this.#hasRef = false;
       return this;
     }
     hasRef(): boolean {
-      return true;
+      return this.#hasRef;
     }
     refresh(): this {
+      if (this.#timer.isCleared) return this;
       stop(this.#id);
-      this.#id = start(this.#timer);
+      start(this.#id, this.#timer);
       return this;
+    }
+    close(): this {
+      this.#timer.isCleared = true;
+      stop(this.#id);
+      return this;
+    }
+    [DISPOSE](): void {
+      this.close();
     }
     [Symbol.toPrimitive](): number {
       return this.#id;
     }
   }
 
-  function start(timer: Timer): number {
-    const id = timers.nextId++;
+  function start(id: number, timer: Timer): void {
     timers.waiting.add(id, timer);
     host.setTimer(id, timer.delayMs);
     // The run has already failed. Throw, or a loop that sets timers would exhaust the memory.
     if (timers.waiting.size > TIMERS_MAX) {
       throw new RangeError(`more than ${TIMERS_MAX} timers are waiting`);
     }
-    return id;
   }
 
-  function stop(id: number): void {
-    if (timers.waiting.take(id)) host.clearTimer(id);
-  }
-
-  /** Normalizes a delay as Node does: anything but a number in 1 … 2^31-1 becomes 1. */
-  function delayOf(delay: unknown): number {
-    const ms = Number(delay);
-    return ms >= 1 && ms <= DELAY_MS_MAX ? ms : 1;
+  function stop(id: number): Timer | undefined {
+    const timer = timers.waiting.take(id);
+    if (timer !== undefined) host.clearTimer(id);
+    return timer;
   }
 
   function makeTimer(name: string, repeats: boolean) {
     return (callback: unknown, delay?: unknown, ...args: unknown[]): Timeout => {
-      if (typeof callback !== 'function') {
-        throw new TypeError(`${name}: the callback must be a function, not ${typeof callback}`);
-      }
-      const run = args.length === 0 ? callback : () => callback(...args);
-      return new Timeout({ run: run as () => unknown, delayMs: delayOf(delay), repeats });
+      assertCallback(name, callback);
+      return new Timeout(callback, { args, delayMs: delayOf(delay), repeats });
     };
   }
 
-  function clear(timer: unknown): void {
-    if (timer instanceof Timeout) stop(timer.id);
-    else if (typeof timer === 'number') stop(timer);
+  function clear(handle: unknown): void {
+    if (handle instanceof Timeout) handle.close();
+    else if (typeof handle === 'number' || typeof handle === 'string') {
+      const timer = stop(Number(handle));
+      if (timer !== undefined) timer.isCleared = true;
+    }
   }
 
-  const log = (...values: unknown[]) => host.log(format(values));
+  const log = (...values: unknown[]) => host.log(formatLogLine(values));
   const globals = {
     setTimeout: makeTimer('setTimeout', false),
     setInterval: makeTimer('setInterval', true),
@@ -123,25 +144,18 @@ export function installGlobals(host: GlobalsHost): Timers {
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,
-    queueMicrotask(callback: () => unknown) {
+    queueMicrotask(callback: unknown) {
+      assertCallback('queueMicrotask', callback);
       Promise.resolve().then(() => host.runGuarded('a microtask', callback));
     },
-    performance: Object.freeze({ now: () => host.monotonicMs() }),
-    console: Object.freeze({ log, info: log, debug: log, warn: log, error: log, trace: log }),
-    crypto: Object.freeze({
-      randomUUID() {
-        const hex = (digits: number) =>
-          Math.floor(host.random() * 16 ** digits)
-            .toString(16)
-            .padStart(digits, '0');
-        return `${hex(8)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(8)}${hex(4)}`;
+    performance: {
+      now: () => host.monotonicMs(),
+      get timeOrigin() {
+        return host.timeOriginMs();
       },
-      getRandomValues(array: ArrayBufferView) {
-        const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
-        for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(host.random() * 256);
-        return array;
-      },
-    }),
+    },
+    console: createConsole(log),
+    crypto: createCrypto(host.random),
     Date: virtualDate(host),
     Math: virtualMath(host),
   };
@@ -165,6 +179,21 @@ export function installGlobals(host: GlobalsHost): Timers {
     globals: Object.keys(globals),
     Timeout,
   };
+}
+
+function assertCallback(name: string, callback: unknown): asserts callback is Callback {
+  if (typeof callback !== 'function')
+    throw new TypeError(`${name}: the callback must be a function, not ${typeof callback}`);
+}
+
+/**
+ * Normalizes a delay as Node does: anything but a number in 1 … 2^31-1 becomes 1. Unlike Node it
+ * keeps fractions, as virtual time has microseconds.
+ */
+function delayOf(delay: unknown): number {
+  if (typeof delay === 'bigint') throw new TypeError('a delay must be a number, not a bigint');
+  const ms = Number(delay);
+  return ms >= 1 && ms <= DELAY_MS_MAX ? ms : 1;
 }
 
 function createTimerSet(firstId: number): TimerSet {
@@ -196,176 +225,9 @@ function virtualDate(host: GlobalsHost): unknown {
       new.target,
     );
   }
-  VirtualDate.prototype = BuiltinDate.prototype;
-  VirtualDate.now = () => Math.floor(host.wallMs());
-  VirtualDate.parse = BuiltinDate.parse;
-  VirtualDate.UTC = BuiltinDate.UTC;
-  Object.defineProperty(VirtualDate, 'name', { value: 'Date' });
+  const now = () => Math.floor(host.wallMs());
+  const members = Object.getOwnPropertyDescriptors(BuiltinDate);
+  Object.defineProperties(VirtualDate, { ...members, now: { value: now } });
   BuiltinDate.prototype.constructor = VirtualDate as unknown as DateConstructor;
   return VirtualDate;
-}
-
-function format(values: readonly unknown[]): string {
-  let text = '';
-  for (const value of values) {
-    text += `${text === '' ? '' : ' '}${formatValue(value)}`;
-    if (text.length > 2000) return `${text.slice(0, 2000)} …`;
-  }
-  return text;
-}
-
-function formatValue(value: unknown): string {
-  try {
-    if (typeof value === 'string') return value;
-    if (value instanceof Error) return `${value.name}: ${value.message}`;
-    if (value instanceof Map) return `Map ${JSON.stringify([...value])}`;
-    if (value instanceof Set) return `Set ${JSON.stringify([...value])}`;
-    return typeof value === 'object' ? (JSON.stringify(value) ?? 'undefined') : String(value);
-  } catch {
-    return '(unprintable)';
-  }
-}
-
-/**
- * The built-in globals that a node may use. All others are deleted, including any that a later V8
- * adds. This excludes real time (`Temporal`), garbage collection (`WeakRef`), shared memory
- * (`Atomics`) and locales (`Intl`).
- */
-const ALLOWED_GLOBALS = new Set(
-  `Object Function Array Number parseFloat parseInt Infinity NaN undefined Boolean String Symbol Date
-  Promise RegExp Error AggregateError EvalError RangeError ReferenceError SyntaxError TypeError URIError
-  SuppressedError globalThis JSON Math ArrayBuffer DataView Uint8Array Int8Array Uint16Array Int16Array
-  Uint32Array Int32Array BigUint64Array BigInt64Array Uint8ClampedArray Float16Array Float32Array
-  Float64Array Map BigInt Set Iterator WeakMap WeakSet Proxy Reflect DisposableStack AsyncDisposableStack
-  decodeURI decodeURIComponent encodeURI encodeURIComponent escape unescape isFinite isNaN`.split(
-    /\s+/,
-  ),
-);
-
-const ALLOWED_REGEXP_STATICS = new Set(['length', 'name', 'prototype', 'escape']);
-
-/**
- * Deletes and freezes globals. `api` lists the other objects that nodes can reach, to freeze too.
- */
-export function hardenGlobals(
-  { globals: installed, Timeout }: Timers,
-  api: readonly object[],
-): void {
-  const globals = globalThis as Record<string, unknown>;
-  for (const name of Reflect.ownKeys(globals))
-    if (!ALLOWED_GLOBALS.has(name as string) && !installed.includes(name as string))
-      Reflect.deleteProperty(globals, name);
-  // This method would give access to `Temporal`.
-  Reflect.deleteProperty(Date.prototype, 'toTemporalInstant');
-  for (const type of [Date, Number, BigInt, Array, String]) {
-    const prototype = type.prototype as unknown as Record<string, unknown>;
-    for (const name of Object.getOwnPropertyNames(prototype)) {
-      if (name.startsWith('toLocale')) prototype[name] = prototype.toString;
-      if (name === 'localeCompare') prototype[name] = compareStrings;
-    }
-  }
-  // `RegExp.$1` and the like hold the last match of any node, even across a crash.
-  for (const name of Object.getOwnPropertyNames(RegExp))
-    if (!ALLOWED_REGEXP_STATICS.has(name)) Reflect.deleteProperty(RegExp, name);
-  Error.stackTraceLimit = 30;
-  (Error as { prepareStackTrace?: unknown }).prepareStackTrace = formatStack;
-  allowOverrides();
-  freezeAll([globalThis, ...hiddenIntrinsics(), Timeout, ...api]);
-}
-
-/**
- * Formats a stack trace. Node's own formatter throws a host error if the name of the error is not a
- * string, and that host error would be a way out of the realm.
- */
-function formatStack(error: unknown, sites: readonly unknown[]): string {
-  let text = '';
-  try {
-    const { name, message } = error as Error;
-    text = `${name}: ${message}`;
-  } catch {}
-  try {
-    for (const site of sites) text += `\n    at ${site}`;
-  } catch {}
-  return text;
-}
-
-function compareStrings(this: unknown, other: unknown): number {
-  const a = String(this);
-  const b = String(other);
-  return a < b ? -1 : a > b ? 1 : 0;
-}
-
-/**
- * Works around the override mistake: a frozen prototype forbids assigning a property of the same
- * name on objects that inherit from it, as in `this.name = …` in a subclass of Error. Accessors
- * that define an own property keep such code working.
- */
-function allowOverrides(): void {
-  const errors = [Error, TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError];
-  const holders: [object, string[]][] = [
-    [Object.prototype, ['toString', 'valueOf', 'constructor', 'toLocaleString', 'hasOwnProperty']],
-    [Function.prototype, ['toString', 'name']],
-    [Array.prototype, ['toString']],
-    ...errors.map((type): [object, string[]] => [type.prototype, ['name', 'message', 'toString']]),
-  ];
-  for (const [holder, names] of holders) {
-    for (const name of names) {
-      const { value, writable } = Object.getOwnPropertyDescriptor(holder, name) ?? {};
-      if (value === undefined || writable !== true) continue;
-      Object.defineProperty(holder, name, {
-        get: () => value,
-        set(this: object, ownValue: unknown) {
-          Object.defineProperty(this, name, {
-            value: ownValue,
-            writable: true,
-            enumerable: true,
-            configurable: true,
-          });
-        },
-        enumerable: false,
-        configurable: false,
-      });
-    }
-  }
-}
-
-/** Returns the intrinsics that have no global name but are shared by all code in the realm. */
-function hiddenIntrinsics(): unknown[] {
-  const samples: unknown[] = [
-    async () => {},
-    function* () {},
-    async function* () {},
-    [][Symbol.iterator](),
-    new Map().entries(),
-    new Set().values(),
-    ''[Symbol.iterator](),
-    /x/g[Symbol.matchAll]('x'),
-    Uint8Array,
-  ];
-  // The `Iterator` global exists only since Node 22.
-  const { Iterator } = globalThis as {
-    Iterator?: { from(it: object): { map(f: object): object } };
-  };
-  if (Iterator) samples.push(Iterator.from({ next() {} }), Iterator.from([]).map(String));
-  return samples.map(Object.getPrototypeOf);
-}
-
-const frozen = new Set<object>();
-
-/** Freezes the roots, and everything that can be reached from them. */
-export function freezeAll(roots: readonly unknown[]): void {
-  const waiting = [...roots];
-  while (waiting.length > 0) {
-    const value = waiting.pop();
-    if ((typeof value !== 'object' && typeof value !== 'function') || value === null) continue;
-    if (frozen.has(value)) continue;
-    frozen.add(value);
-    for (const key of Reflect.ownKeys(value)) {
-      const property = Object.getOwnPropertyDescriptor(value, key);
-      waiting.push(property?.value, property?.get, property?.set);
-    }
-    waiting.push(Object.getPrototypeOf(value));
-    if (ArrayBuffer.isView(value)) continue;
-    Object.freeze(value);
-  }
 }

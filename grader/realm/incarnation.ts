@@ -26,6 +26,8 @@ export interface Incarnation {
   /** The instance of the submission's class. */
   node: Record<string, unknown>;
   randomState: number;
+  /** The value of `performance.timeOrigin`. */
+  timeOriginMs: number;
   /** Its values of the module variables that shared code uses, saved while another node runs. */
   readonly variables: unknown[];
   /** The last copy of the result of `inspect()`. */
@@ -79,6 +81,7 @@ export class Incarnations {
       nextId: firstId,
       node: {},
       randomState: randomSeed,
+      timeOriginMs: 0,
       variables: createNullPrototypeArray(0),
       lastState: undefined,
       lastStateEntries: createNullPrototypeArray(0),

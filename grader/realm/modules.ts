@@ -3,7 +3,7 @@
  * (`bundler/shared-code.ts`). This file runs inside the realm.
  */
 import { DiskError, RpcError, sleep } from '../node.ts';
-import { freezeAll } from './globals.ts';
+import { freezeAll } from './harden.ts';
 
 type Exports = Record<string, unknown>;
 

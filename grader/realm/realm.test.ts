@@ -111,7 +111,9 @@ test('canary: no module state survives a crash, and no node sees that of another
 
 test('canary: no node sees what a regular expression matched in another, or before a crash', async () => {
   const { outputs } = await outputsOf(
-    "c.emit('out', [Object.getOwnPropertyNames(RegExp).sort().join(), RegExp.$1, RegExp.input, RegExp['$_']]); /(.+)/.test(c.id);",
+    `const isReadable = (name) => { try { RegExp[name]; return true; } catch { return false; } };
+    c.emit('out', Object.getOwnPropertyNames(RegExp).filter((name) => name !== 'escape' && isReadable(name)));
+    /(.+)/.test(c.id);`,
     {
       nodes: 2,
       run(cluster) {
@@ -122,7 +124,7 @@ test('canary: no node sees what a regular expression matched in another, or befo
       },
     },
   );
-  const nothing = ['length,name,prototype', undefined, undefined, undefined];
+  const nothing = ['length', 'name', 'prototype'];
   expect(outputs).toEqual({ n1: [nothing, nothing], n2: [nothing] });
 });
 

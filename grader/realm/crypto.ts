@@ -1,0 +1,36 @@
+/** The `crypto` of a node, which draws from its seeded generator. This file runs inside the realm. */
+
+/** The most that Web Crypto fills in one call. */
+const RANDOM_BYTES_MAX = 65_536;
+
+export function createCrypto(random: () => number) {
+  const hex = (digits: number) =>
+    Math.floor(random() * 16 ** digits)
+      .toString(16)
+      .padStart(digits, '0');
+  return {
+    randomUUID: () => `${hex(8)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(8)}${hex(4)}`,
+    getRandomValues(array: unknown) {
+      const bytes = bytesOf(array);
+      for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(random() * 256);
+      return array;
+    },
+  };
+}
+
+/** @throws {Error} named like the DOMException of Web Crypto, for an array that it refuses */
+function bytesOf(array: unknown): Uint8Array {
+  const type = Object.prototype.toString.call(array).slice('[object '.length, -1);
+  if (!ArrayBuffer.isView(array) || !/int/i.test(type))
+    throw refusal('TypeMismatchError', `takes a typed array of integers, not ${type}`);
+  const { buffer, byteOffset, byteLength } = array;
+  if (byteLength > RANDOM_BYTES_MAX)
+    throw refusal(
+      'QuotaExceededError',
+      `fills at most ${RANDOM_BYTES_MAX} bytes, not ${byteLength}`,
+    );
+  return new Uint8Array(buffer, byteOffset, byteLength);
+}
+
+const refusal = (name: string, text: string) =>
+  Object.assign(new Error(`crypto.getRandomValues ${text}`), { name });

@@ -1,0 +1,176 @@
+/**
+ * Hardens a realm. Only the pure built-ins remain, and nothing that gives access to real time, real
+ * randomness, the machine's settings or shared memory. Everything is then frozen, so that no state
+ * survives outside a node.
+ */
+import type { Timers } from './globals.ts';
+
+/**
+ * The built-in globals that a node may use. All others are deleted, including any that a later V8
+ * adds. This excludes real time (`Temporal`), garbage collection (`WeakRef`), shared memory
+ * (`Atomics`) and `Intl`, which reads the real clock.
+ */
+const ALLOWED_GLOBALS = new Set(
+  `Object Function Array Number parseFloat parseInt Infinity NaN undefined Boolean String Symbol Date
+  Promise RegExp Error AggregateError EvalError RangeError ReferenceError SyntaxError TypeError URIError
+  SuppressedError globalThis JSON Math ArrayBuffer DataView Uint8Array Int8Array Uint16Array Int16Array
+  Uint32Array Int32Array BigUint64Array BigInt64Array Uint8ClampedArray Float16Array Float32Array
+  Float64Array Map BigInt Set Iterator WeakMap WeakSet Proxy Reflect DisposableStack AsyncDisposableStack
+  decodeURI decodeURIComponent encodeURI encodeURIComponent escape unescape isFinite isNaN`.split(
+    /\s+/,
+  ),
+);
+
+const ALLOWED_REGEXP_STATICS = new Set(['length', 'name', 'prototype', 'escape']);
+
+/**
+ * Deletes and freezes globals. `api` lists the other objects that nodes can reach, to freeze too.
+ */
+export function hardenGlobals(
+  { globals: installed, Timeout }: Timers,
+  api: readonly object[],
+): void {
+  const globals = globalThis as Record<string, unknown>;
+  for (const name of Reflect.ownKeys(globals))
+    if (!ALLOWED_GLOBALS.has(name as string) && !installed.includes(name as string))
+      Reflect.deleteProperty(globals, name);
+  // This method would give access to `Temporal`.
+  Reflect.deleteProperty(Date.prototype, 'toTemporalInstant');
+  fixDefaultLocale();
+  refuseLastMatch();
+  Error.stackTraceLimit = 30;
+  (Error as { prepareStackTrace?: unknown }).prepareStackTrace = formatStack;
+  allowOverrides();
+  freezeAll([globalThis, ...hiddenIntrinsics(), Timeout, ...api]);
+}
+
+/**
+ * Formats a stack trace. Node's own formatter throws a host error if the name of the error is not a
+ * string, and that host error would be a way out of the realm.
+ */
+function formatStack(error: unknown, sites: readonly unknown[]): string {
+  let text = '';
+  try {
+    text = Error.prototype.toString.call(error);
+  } catch {}
+  try {
+    for (const site of sites) text += `\n    at ${site}`;
+  } catch {}
+  return text;
+}
+
+const DEFAULT_LOCALE = 'en-US';
+
+/** Gives the methods that take a locale the same default on every machine. */
+function fixDefaultLocale(): void {
+  for (const { prototype } of [Date, Number, BigInt, String]) {
+    for (const name of Object.getOwnPropertyNames(prototype)) {
+      const isComparison = name === 'localeCompare';
+      if (!isComparison && !name.startsWith('toLocale')) continue;
+      const builtin = Reflect.get(prototype, name);
+      const localeIndex = isComparison ? 1 : 0;
+      Reflect.set(prototype, name, function (this: unknown, ...args: unknown[]) {
+        const locales = args[localeIndex];
+        if (locales === undefined || (Array.isArray(locales) && locales.length === 0))
+          args[localeIndex] = DEFAULT_LOCALE;
+        return Reflect.apply(builtin, this, args);
+      });
+    }
+  }
+}
+
+/** `RegExp.$1` and the like hold the last match of any node, even across a crash. */
+function refuseLastMatch(): void {
+  for (const name of Object.getOwnPropertyNames(RegExp)) {
+    if (ALLOWED_REGEXP_STATICS.has(name)) continue;
+    const refuse = () => {
+      throw new TypeError(`RegExp.${name} does not exist in a node: use the result of exec()`);
+    };
+    Object.defineProperty(RegExp, name, { get: refuse, set: refuse });
+  }
+}
+
+/**
+ * Works around the override mistake: a frozen prototype forbids assigning a property of the same
+ * name on objects that inherit from it, as in `this.name = …` in a subclass of Error. Accessors
+ * that define an own property keep such code working.
+ */
+function allowOverrides(): void {
+  const errors = [
+    Error,
+    AggregateError,
+    TypeError,
+    RangeError,
+    SyntaxError,
+    ReferenceError,
+    EvalError,
+    URIError,
+  ];
+  const errorMembers = ['name', 'message', 'toString', 'constructor'];
+  const holders: [object, string[]][] = [
+    [Object.prototype, Object.getOwnPropertyNames(Object.prototype)],
+    [Function.prototype, ['toString', 'name']],
+    [Array.prototype, ['toString']],
+    ...errors.map((type): [object, string[]] => [type.prototype, errorMembers]),
+  ];
+  for (const [holder, names] of holders) {
+    for (const name of names) {
+      const { value, writable } = Object.getOwnPropertyDescriptor(holder, name) ?? {};
+      if (value === undefined || writable !== true) continue;
+      Object.defineProperty(holder, name, {
+        get: () => value,
+        set(this: object, ownValue: unknown) {
+          Object.defineProperty(this, name, {
+            value: ownValue,
+            writable: true,
+            enumerable: true,
+            configurable: true,
+          });
+        },
+        enumerable: false,
+        configurable: false,
+      });
+    }
+  }
+}
+
+/** Returns the intrinsics that have no global name but are shared by all code in the realm. */
+function hiddenIntrinsics(): unknown[] {
+  const samples: unknown[] = [
+    async () => {},
+    function* () {},
+    async function* () {},
+    [][Symbol.iterator](),
+    new Map().entries(),
+    new Set().values(),
+    ''[Symbol.iterator](),
+    /x/g[Symbol.matchAll]('x'),
+    Uint8Array,
+  ];
+  // The `Iterator` global exists only since Node 22.
+  const { Iterator } = globalThis as {
+    Iterator?: { from(it: object): { map(f: object): object } };
+  };
+  if (Iterator) samples.push(Iterator.from({ next() {} }), Iterator.from([]).map(String));
+  return samples.map(Object.getPrototypeOf);
+}
+
+const frozen = new Set<object>();
+
+/** Freezes the roots, and everything that can be reached from them. */
+export function freezeAll(roots: readonly unknown[]): void {
+  const waiting = [...roots];
+  while (waiting.length > 0) {
+    const value = waiting.pop();
+    if ((typeof value !== 'object' && typeof value !== 'function') || value === null) continue;
+    if (frozen.has(value)) continue;
+    frozen.add(value);
+    for (const key of Reflect.ownKeys(value)) {
+      const property = Object.getOwnPropertyDescriptor(value, key);
+      waiting.push(property?.value, property?.get, property?.set);
+    }
+    waiting.push(Object.getPrototypeOf(value));
+    if (ArrayBuffer.isView(value)) continue;
+    Object.freeze(value);
+  }
+}
