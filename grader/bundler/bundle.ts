@@ -66,7 +66,8 @@ function importGuard(options: LoadOptions, onRead: OnRead): Plugin {
           const text = `cannot import ${JSON.stringify(request.path)}`;
           return { errors: [{ text, detail: adviceFor(request.path, api) }] };
         }
-        let path = resolve(request.resolveDir, request.path);
+        const writtenPath = resolve(request.resolveDir, request.path);
+        let path = writtenPath;
         if (path.endsWith('.js')) path = `${path.slice(0, -3)}.ts`;
         if (extname(path) === '') path = `${path}.ts`;
         const relativePath = relative(root, path);
@@ -78,9 +79,10 @@ function importGuard(options: LoadOptions, onRead: OnRead): Plugin {
             errors: [{ text, detail: 'A node may import its own files and faultlab/node.' }],
           };
         }
-        if (!isFile(options.given[relativePath.split(sep).join('/')] ?? path))
-          return missingFileError(request.path);
-        return { path };
+        if (isFile(options.given[relativePath.split(sep).join('/')] ?? path)) return { path };
+        return isFile(writtenPath)
+          ? notTypeScriptError(request.path)
+          : missingFileError(request.path);
       });
       plugin.onLoad({ filter: /.*/ }, (request) => {
         const name = relative(root, request.path).split(sep).join('/');
@@ -106,11 +108,28 @@ function freezeStatementsFor(text: string): string {
 
 const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 
+const TYPESCRIPT_ONLY =
+  'Code is taken in only from files whose names end in .ts. JavaScript is valid there: rename the file.';
+
+const notTypeScriptError = (name: string) => ({
+  errors: [
+    {
+      text: `cannot import ${JSON.stringify(name)}: it is not a .ts file`,
+      detail: TYPESCRIPT_ONLY,
+    },
+  ],
+});
+
 function missingFileError(name: string) {
-  const detail = isAllowedPath(name)
-    ? 'Hand in all files; lab diff shows which ones you have removed.'
-    : `Grading takes in no file of such a name. ${FILE_NAME_RULE}`;
-  return { errors: [{ text: `there is no file ${JSON.stringify(name)}`, detail }] };
+  const text = `there is no file ${JSON.stringify(name)}`;
+  return { errors: [{ text, detail: adviceForMissingFile(name) }] };
+}
+
+/** A file may be missing only in the copy that is graded, which leaves some files out. */
+function adviceForMissingFile(name: string): string {
+  if (!isAllowedPath(name)) return `Grading takes in no file of such a name. ${FILE_NAME_RULE}`;
+  const handInAll = 'Hand in all files; lab diff shows which ones you have removed.';
+  return ['', '.ts'].includes(extname(name)) ? handInAll : `${TYPESCRIPT_ONLY} ${handInAll}`;
 }
 
 /** Resolves an import from another lab, such as `../raft/raft.ts`, if `uses` allows that lab. */

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { problemsOf } from '../testing/run.ts';
 import { applyEdit } from './loaded-bundle.ts';
 import { load } from './loader.ts';
 
@@ -72,4 +73,12 @@ test('a regular expression that only V8 refuses is reported with its location', 
 
 test('an edit with an empty `find` replaces the whole file', () => {
   expect(applyEdit(VALID_SOURCE, { file: 'other.ts', find: '', replace: 'other' })).toBe('other');
+});
+
+test.each([
+  ['exists', { 'library.js': VALID_SOURCE }, 'cannot import "./library.js": it is not a .ts file'],
+  ['was left out of the copy that is graded', {}, 'there is no file "./library.js"'],
+])('the import of a JavaScript file that %s says what to do', async (_name, files, text) => {
+  const problems = await problemsOf({ ...files, 'node.ts': "export { x } from './library.js';" });
+  expect(problems).toMatchObject([{ text, advice: expect.stringContaining('rename the file') }]);
 });
