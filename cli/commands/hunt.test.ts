@@ -3,8 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { seedBatchesOf } from '../../grader/grading/hunt.ts';
-import { scenarioOf } from '../../grader/testing/run.ts';
 import mutants from '../../solutions/raft/mutants.ts';
 import { requireSolution } from '../workspace/root.ts';
 import { readState } from '../workspace/state.ts';
@@ -79,24 +77,33 @@ test('an invalid hunt is rejected with a suggestion', async () => {
   await expect(run('postgres-lag', [], {})).rejects.toThrow(/real servers.*lab test/s);
 });
 
-test('all hunts get about the same number of events, however long their runs are', () => {
-  const [light, heavy] = ['H1', 'H2'].map((id) => ({ ...scenarioOf({ run: () => {} }), id }));
-  if (light === undefined || heavy === undefined) throw new Error('no hunts');
-  const seedBatches = seedBatchesOf([light, { ...heavy, sweep: ['write'] }], 7);
-  const batches: string[] = [];
-  for (let i = 0, events = 0; i < 14; i++) {
-    const { scenario, seeds } = seedBatches.next(events).value;
-    events = scenario === light ? 100 : 500;
-    batches.push(`${scenario.id}:${seeds[0]}`);
-  }
-  expect(batches.slice(0, 8)).toEqual([
-    'H1:7',
-    'H2:7',
-    'H1:17',
-    'H1:27',
-    'H1:37',
-    'H1:47',
-    'H1:57',
-    'H2:8',
-  ]);
+test('a part selects its scenarios, and those that the time did not reach are named', async () => {
+  const { code, text } = await run('crdt', ['c'], { seed: 1, for: 0, solution: true });
+  expect(code).toBe(0);
+  expect(text).toMatch(/from seed 1 on: C1( C\d+)+\n/);
+  expect(text).toMatch(/Not reached in this time: C2.*\nTo go on: lab hunt crdt C2.* --solution/);
 });
+
+test.each([
+  [['A'], false],
+  [['A', 'B'], true],
+])('parts %j select a hunt only if it needs no other', async (parts, isSelected) => {
+  const { text } = await interrupted(run('kv-raft', parts, { solution: true }));
+  expect(/ on: A1 .* H1\b/.test(text)).toBe(isSelected);
+});
+
+test('a hunt that has run nothing does not say that it found nothing', async () => {
+  const { code, text } = await interrupted(run('raft', ['H1'], { solution: true }));
+  expect(code).toBe(3);
+  expect(text).toContain('ended before it had a result');
+  expect(text).not.toContain('Nothing found');
+});
+
+/** Presses Ctrl-C as soon as the hunt listens for it. */
+function interrupted<T>(hunting: Promise<T>): Promise<T> {
+  const onListener = (event: string, listener: () => void) => {
+    if (event === 'SIGINT') queueMicrotask(listener);
+  };
+  process.on('newListener', onListener);
+  return hunting.finally(() => process.off('newListener', onListener));
+}

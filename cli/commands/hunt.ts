@@ -1,9 +1,15 @@
 /**
- * `lab hunt [lab] [hunts]`: tries random seeds beyond those of `lab test`, until one fails or time
+ * `lab hunt [lab] [which]`: tries random seeds beyond those of `lab test`, until one fails or time
  * runs out.
  */
 import { type HuntOutcome, type HuntProgress, hunt } from '../../grader/grading/hunt.ts';
-import { findScenario, huntsOf, pointsOfPart, type SimulatedLab } from '../../grader/lab/lab.ts';
+import {
+  huntsOf,
+  pointsOfPart,
+  runnableOf,
+  type SimulatedLab,
+  scenariosOf,
+} from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { failureLines, problemLines } from '../../grader/report/terminal.ts';
 import { plural } from '../../grader/results/text.ts';
@@ -19,6 +25,7 @@ import {
   referencesOf,
   rememberedReferences,
   requireSimulation,
+  selectScenarios,
   splitList,
 } from '../workspace/select.ts';
 import { changeState, labState, readState, recordFailures } from '../workspace/state.ts';
@@ -33,7 +40,7 @@ export const command = defineCommand({
     lab: { type: 'optional' },
     which: {
       type: 'any',
-      help: 'hunts or scenarios: H1 or H1 C9 (default: all that your work is ready for)',
+      help: 'hunts, parts or scenarios: H1 or B C9 (default: all that your work is ready for)',
     },
   },
   options: {
@@ -92,19 +99,21 @@ export const command = defineCommand({
       status.clear();
       process.off('SIGINT', stop);
     });
-    return printOutcome(ui, { root, lab, outcome, startedMs, isReference });
+    return printOutcome(ui, { root, lab, hunts, outcome, startedMs, isReference });
   },
 });
 
 interface HuntReport {
   readonly root: string;
   readonly lab: SimulatedLab;
+  readonly hunts: readonly Scenario[];
   readonly outcome: HuntOutcome;
   readonly startedMs: number;
   readonly isReference: boolean;
 }
 
-function printOutcome(ui: Ui, { root, lab, outcome, startedMs, isReference }: HuntReport): number {
+function printOutcome(ui: Ui, report: HuntReport): number {
+  const { root, lab, hunts, outcome, startedMs, isReference } = report;
   if (outcome.type === 'unusable') {
     ui.out(...problemLines(outcome.problems, ui.style));
     return 1;
@@ -113,16 +122,24 @@ function printOutcome(ui: Ui, { root, lab, outcome, startedMs, isReference }: Hu
   const undecidedNote = undecided === 0 ? '' : `; ${plural(undecided, 'run')} could not be judged`;
   const summary = `${formatProgress(outcome.progress, startedMs)}${undecidedNote}`;
   if (outcome.type === 'nothing') {
-    const { lost } = outcome;
+    const { lost, unreached } = outcome;
     if (lost !== undefined) {
       const huntCommand = `${ui.command} hunt ${lab.slug} ${lost.scenario} --seed ${lost.seed}`;
       ui.out(`A failure was being shrunk. To find it again: ${huntCommand}`);
       return 1;
     }
-    ui.out(
-      `Nothing found in ${summary}.`,
-      'That is no proof, but each further hunt looks elsewhere.',
-    );
+    if (unreached.length === hunts.length) {
+      ui.out(`The hunt ended before it had a result (${summary}). It says nothing about the code.`);
+      return 3;
+    }
+    ui.out(`Nothing found in ${summary}.`);
+    if (unreached.length > 0) {
+      const ids = unreached.join(' ');
+      ui.out(
+        `Not reached in this time: ${ids}`,
+        `To go on: ${ui.command} hunt ${lab.slug} ${ids}${isReference ? ' --solution' : ''}`,
+      );
+    } else ui.out('That is no proof, but each further hunt looks elsewhere.');
     // If most runs are undecided, the machine or the grader is at fault.
     return 2 * undecided > outcome.progress.seeds ? 3 : 0;
   }
@@ -137,14 +154,36 @@ function printOutcome(ui: Ui, { root, lab, outcome, startedMs, isReference }: Hu
   return 1;
 }
 
+/** Selects scenarios as `lab test` does, and hunts by their id or by all the parts that they need. */
 function selectHunts(lab: SimulatedLab, which: readonly string[]): Scenario[] {
-  const allowed = huntsOf(lab).map(({ id }) => id);
-  return which.flatMap(splitList).flatMap((word) => {
-    const id = word.toUpperCase();
-    const scenario = findScenario(lab, id);
-    if (scenario !== undefined) return [scenario];
-    const what = `${lab.slug} has no hunt ${JSON.stringify(word)}`;
-    throw new UsageError({ what, value: id, allowed, todo: 'give some of these, or a scenario' });
+  const words = which.flatMap(splitList);
+  const isNamed = (id: string) => words.some((word) => word.toUpperCase() === id);
+  const { hunts = [] } = lab;
+  const ids = new Set([
+    ...words.flatMap((word) => idsSelectedBy(lab, word)),
+    ...hunts.filter(({ needs }) => needs.length > 0 && needs.every(isNamed)).map(({ id }) => id),
+  ]);
+  if (ids.size === 0) throw unknownHuntError(lab, which.join(' '));
+  return runnableOf(lab).filter(({ id }) => ids.has(id));
+}
+
+function idsSelectedBy(lab: SimulatedLab, word: string): string[] {
+  const id = word.toUpperCase();
+  if (lab.hunts?.some((hunt) => hunt.id === id)) return [id];
+  const beginsWithWord = (text: string) => text.toUpperCase().startsWith(id);
+  const isKnown =
+    lab.parts.some((part) => part.id === id) ||
+    scenariosOf(lab).some((scenario) => [scenario.id, scenario.title].some(beginsWithWord));
+  if (!isKnown) throw unknownHuntError(lab, word);
+  return selectScenarios(lab, { scenario: word }) ?? [];
+}
+
+function unknownHuntError(lab: SimulatedLab, word: string): UsageError {
+  return new UsageError({
+    what: `${lab.slug} has no hunt ${JSON.stringify(word)}`,
+    value: word.toUpperCase(),
+    allowed: huntsOf(lab).map(({ id }) => id),
+    todo: 'give some of these, a part or a scenario',
   });
 }
 

@@ -17,7 +17,7 @@ export interface HuntOptions
   readonly lab: SimulatedLab;
   readonly hunts: readonly Scenario[];
   readonly firstSeed: number;
-  /** Polled before each batch of seeds. A batch takes seconds, and is always finished. */
+  /** Polled after each batch of seeds. A batch takes seconds, and is always finished. */
   readonly isOver: () => boolean;
   /** Ends the hunt at once. */
   readonly signal: AbortSignal;
@@ -39,6 +39,8 @@ export type HuntOutcome =
   | {
       readonly type: 'nothing';
       readonly progress: HuntProgress;
+      /** The ids of the hunts of which no run was judged. */
+      readonly unreached: readonly string[];
       /** The failure that was being shrunk when the hunt was aborted. */
       readonly lost?: { readonly scenario: string; readonly seed: number };
     }
@@ -50,27 +52,30 @@ export type HuntOutcome =
  */
 const SEEDS_PER_BATCH = 10;
 
+/** The least that a seed is charged, because a hunt that cost nothing would get every turn. */
+const SEED_COST_MIN = 1;
+
 export interface SeedBatch {
   readonly scenario: Scenario;
   readonly seeds: readonly number[];
 }
 
 /**
- * Yields batches forever, always for the hunt that has had the fewest events, with enough seeds for
- * all workers. Pass the event count of the last batch to `next`.
+ * Yields batches forever, always for the hunt that has cost least so far, with enough seeds for all
+ * workers. Pass the cost of the last batch to `next`, such as its milliseconds.
  */
 export function* seedBatchesOf(
   hunts: readonly Scenario[],
   firstSeed: number,
   workers = 1,
 ): Generator<SeedBatch, never, number> {
-  const huntStates = hunts.map((scenario) => ({ scenario, seed: firstSeed, events: 0 }));
+  const huntStates = hunts.map((scenario) => ({ scenario, seed: firstSeed, cost: 0 }));
   for (;;) {
-    const next = huntStates.reduce((a, b) => (b.events < a.events ? b : a));
+    const next = huntStates.reduce((a, b) => (b.cost < a.cost ? b : a));
     const count = workers * (hasVariations(next.scenario) ? 1 : SEEDS_PER_BATCH);
     const seeds = Array.from({ length: count }, (_, i) => next.seed + i);
     next.seed += count;
-    next.events += yield { scenario: next.scenario, seeds };
+    next.cost += Math.max(count * SEED_COST_MIN, yield { scenario: next.scenario, seeds });
   }
 }
 
@@ -89,10 +94,14 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
     if (signal.aborted) resolve(undefined);
     else signal.addEventListener('abort', () => resolve(undefined), { once: true });
   });
+  const unreached = new Set(hunts.map(({ id }) => id));
   try {
     const batches = seedBatchesOf(hunts, firstSeed, jobs);
-    for (let events = 0; !isOver(); ) {
-      const { scenario, seeds } = batches.next(events).value;
+    // Time is shared out, not events: a scenario that calls a pure class has no events.
+    let batchMs = 0;
+    do {
+      const { scenario, seeds } = batches.next(batchMs).value;
+      const startedMs = performance.now();
       const onSeeds = (count: number) =>
         updateProgress({ seeds: progress.seeds + count, activity: scenario.id });
       let isShrinking = false;
@@ -110,9 +119,10 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
       ]);
       if (result === undefined) {
         const lost = isShrinking ? { lost: { scenario: scenario.id, seed: seeds[0] ?? 0 } } : {};
-        return { type: 'nothing', progress, ...lost };
+        return { type: 'nothing', progress, unreached: [...unreached], ...lost };
       }
-      events = result.events;
+      batchMs = performance.now() - startedMs;
+      if (result.seedsPassed > 0) unreached.delete(scenario.id);
       updateProgress({
         events: progress.events + result.events,
         virtualMs: progress.virtualMs + result.virtualMs,
@@ -121,8 +131,8 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
           (result.verdict === 'undecided' ? result.seedsRun - result.seedsPassed : 0),
       });
       if (result.verdict === 'failed') return { type: 'found', result, progress };
-    }
-    return { type: 'nothing', progress };
+    } while (!isOver());
+    return { type: 'nothing', progress, unreached: [...unreached] };
   } finally {
     await runner.close();
   }

@@ -1,0 +1,52 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { course } from '../lab/catalog.ts';
+import { huntsOf, isSimulated, runnableOf } from '../lab/lab.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { scenarioOf } from '../testing/run.ts';
+import { type SeedBatch, seedBatchesOf } from './hunt.ts';
+
+function firstBatches(
+  hunts: readonly Scenario[],
+  { count, costOf }: { count: number; costOf: (scenario: Scenario) => number },
+): SeedBatch[] {
+  const batches = seedBatchesOf(hunts, 7);
+  let cost = 0;
+  return Array.from({ length: count }, () => {
+    const batch = batches.next(cost).value;
+    cost = costOf(batch.scenario);
+    return batch;
+  });
+}
+
+const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isSimulated);
+
+test.each(labs.map((lab) => [lab.slug, lab] as const))(
+  'a hunt in %s reaches all scenarios in its first round, whatever they cost',
+  (_slug, lab) => {
+    for (const hunts of [huntsOf(lab), runnableOf(lab)]) {
+      const count = hunts.length;
+      const cost = fc.oneof(fc.constant(0), fc.nat());
+      const costs = fc.array(cost, { minLength: count, maxLength: count });
+      const property = fc.property(costs, (drawn) => {
+        const costOf = (scenario: Scenario) => drawn[hunts.indexOf(scenario)] ?? 0;
+        const ids = firstBatches(hunts, { count, costOf }).map(({ scenario }) => scenario.id);
+        expect(ids).toEqual(hunts.map(({ id }) => id));
+      });
+      fc.assert(property, { seed: 1, numRuns: 10 });
+    }
+  },
+);
+
+test.each([
+  [100, 500],
+  [0, 50],
+])('hunts whose batches cost %i and %i get equal shares', (lightCost, heavyCost) => {
+  const light = { ...scenarioOf({ run: () => {} }), id: 'H1' };
+  const heavy: Scenario = { ...light, id: 'H2', sweep: ['write'] };
+  const costOf = (scenario: Scenario) => (scenario === light ? lightCost : heavyCost);
+  const batches = firstBatches([light, heavy], { count: 8, costOf });
+  expect(batches.map(({ scenario, seeds }) => `${scenario.id}:${seeds[0]}`).join(' ')).toBe(
+    'H1:7 H2:7 H1:17 H1:27 H1:37 H1:47 H1:57 H2:8',
+  );
+});
