@@ -28,7 +28,7 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted'>
   readonly first?: readonly string[];
   /** Worker processes; one per core when absent. */
   readonly jobs?: number;
-  /** The simulation events to spend on shrinking each failure; 0 disables it. @default 1,000,000 */
+  /** The simulation events to spend on shrinking each failure; 0 only traces it. @default 1,000,000 */
   readonly shrinkBudget?: number;
   /** Real time that one run may take before it counts as endless. @default 10000 */
   readonly runTimeoutMs?: number;

@@ -86,17 +86,16 @@ function chunksOf(scenario: AnyScenario, seeds: readonly number[]): number[][] {
 /** Shrinks a failed run. Returns undefined if the run did not fail or cannot be replayed. */
 async function shrinkFailure(
   scenario: AnyScenario,
-  { verdict, seed, traceHash, finding }: SeedResult,
+  { verdict, seed, traceHash }: SeedResult,
   runner: Runner,
   { shrinkBudget, onProgress }: ScenarioOptions,
 ): Promise<ShrinkResult | undefined> {
   if (verdict !== 'failed' || traceHash === '') return undefined;
   if (runner.shrink === undefined) return undefined;
   onProgress?.({ type: 'shrinking', scenario: scenario.id });
-  // Large clusters and endless loops are not shrunk. A budget of 0 still produces the story.
+  // Large clusters are not shrunk. A budget of 0 still produces the story.
   const isLarge = 'nodes' in scenario && isLargeCluster(scenario.nodes);
-  const isEndless = finding?.ruleId === 'endless-loop';
-  const budget = isLarge || isEndless ? 0 : shrinkBudget;
+  const budget = isLarge ? 0 : shrinkBudget;
   const shrunk = await runner.shrink(scenario.id, seed, budget);
   // Only the finding is sanitized. The plan must stay replayable, and holds nothing from the
   // submission.

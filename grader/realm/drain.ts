@@ -4,6 +4,7 @@
  * costs as much as the rest of the event. Two faster ones are internal to Node: each is probed
  * once, and skipped if it no longer works.
  */
+import { types } from 'node:util';
 import vm from 'node:vm';
 
 type Drain = () => void;
@@ -52,8 +53,19 @@ function canDrain(strategy: typeof drainByModule): boolean {
 
 let fastestStrategy: typeof drainByModule | undefined;
 
+/**
+ * A time limit that strikes inside Node's hook for rejected promises stays pending until the next
+ * native function returns. The internal drains abort the process if they are that function, so this
+ * cheap one goes first: 20 ns.
+ */
+const raisePendingTimeout = types.isDate;
+
 /** Returns the fastest working drain for a context with `microtaskMode: 'afterEvaluate'`. */
 export function drainOf(context: vm.Context): Drain {
   fastestStrategy ??= [drainByModule, drainByScript].find(canDrain) ?? drainByPublicApi;
-  return fastestStrategy(context) as Drain;
+  const drain = fastestStrategy(context) as Drain;
+  return () => {
+    raisePendingTimeout(0);
+    drain();
+  };
 }

@@ -7,6 +7,7 @@ import type { Scenario } from '../../lab/scenario.ts';
 import type { SeedResult } from '../../results/report.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import type { TraceRecord } from '../../trace/trace.ts';
+import { hasHitMachineLimit } from './runaways.ts';
 import type { SimulationSession } from './session.ts';
 
 /**
@@ -19,11 +20,12 @@ export async function runTwice(
 ): Promise<SeedResult> {
   const first = await session.run(scenario, seed, { keepTrace: true, locatesEndlessLoops: true });
   // A run that hit a time limit is not reproducible: it might finish the next time.
-  if (first.result.finding?.kind === 'runaway') return first.result;
+  if (first.interruption || first.result.finding?.kind === 'runaway') return first.result;
   const freshSession = session.openFreshSession();
   const second = await freshSession
     .run(scenario, seed, { keepTrace: true })
     .finally(() => freshSession.close());
+  if (second.interruption || hasHitMachineLimit(second.result)) return second.result;
   if (first.result.traceHash === second.result.traceHash) return first.result;
   const { finding, ...rest } = first.result;
   const undecided = `seed ${seed} gave two different runs; ${describeFirstDifference(first.trace, second.trace)}`;

@@ -23,13 +23,16 @@ import { SeededRandom } from '../../sim/prng.ts';
 import { EVENTS_MAX, EventStorm } from '../../sim/simulation.ts';
 import { explainFinding } from '../../trace/diagnosis.ts';
 import { type TraceRecord, withTrace } from '../../trace/trace.ts';
-import { withTimeout } from './timeout.ts';
-
-/**
- * The real-time limit of one run, which normally takes milliseconds. Only an endless loop or a run
- * that was starved of CPU reaches it, and the two are told apart by CPU time.
- */
-export const RUN_TIMEOUT_MS = 10_000;
+import {
+  describeEndlessLoop,
+  ENDLESS_LOOP,
+  type EndlessLoop,
+  endlessLoopOf,
+  nodeProcessFinding,
+  stormFinding,
+} from './runaways.ts';
+import type { Interruption, TimeLimit } from './time-limits.ts';
+import { isTimeout, RunTimer } from './timeout.ts';
 
 export interface RunOptions {
   readonly lab: SimulatedLab;
@@ -44,15 +47,7 @@ export interface RunOptions {
   readonly change?: WhatIfChange;
   /** Lowers the lab's limit on the number of events. */
   readonly eventsMax?: number;
-  /** Real time that the run may take. @default RUN_TIMEOUT_MS; Infinity at a breakpoint */
-  readonly timeoutMs?: number;
-  /** Multiplies the time limit, for a retry on a busy machine. @default 1 */
-  readonly timeoutFactor?: number;
-  /**
-   * Marks a short first attempt. At the time limit, only a single event that does not return fails
-   * the run; any other unfinished run counts as starved.
-   */
-  readonly isFirstAttempt?: boolean;
+  readonly timeLimit: TimeLimit;
 }
 
 export interface SimulationRun {
@@ -67,8 +62,8 @@ export interface SimulationRun {
   readonly crashPoints: readonly Step[];
   /** The choices that the scheduler of a `reorder` step made. */
   readonly scheduleChoices: readonly ScheduleChoice[];
-  /** The run was stopped before it had a fair amount of CPU time, so it should be retried. */
-  readonly isStarved: boolean;
+  /** Set if the run was cut off at its time limit. If it is also undecided, it should be retried. */
+  readonly interruption: Interruption | undefined;
   /**
    * A node was called while another was running. In a shared realm, their microtasks interleaved.
    */
@@ -77,14 +72,6 @@ export interface SimulationRun {
   readonly mustDiscardRealms: boolean;
   /** Set if the finding is an endless loop in this process; see {@link withLoopLocation}. */
   readonly endlessLoop: EndlessLoop | undefined;
-}
-
-/** The facts from which the evidence of an endless loop is written. */
-interface EndlessLoop {
-  /** The code that did not return: `n1, in its handler of put,`. */
-  readonly running: string;
-  /** A summary of the messages sent so far. */
-  readonly traffic: string;
 }
 
 /** The plan that a random scenario draws for a seed; empty for a scripted one. */
@@ -109,17 +96,11 @@ export function runScenario(options: RunOptions): SimulationRun {
   const plan = options.plan ?? planOf(lab, scenario, seed);
   const counts = change.nodes ?? nodeCountsOf(scenario, seed);
   const names = nodeIdsFor(lab, counts, seed);
-  const timeoutMs = options.timeoutMs ?? RUN_TIMEOUT_MS;
-  let heartbeatUsage = process.cpuUsage();
-  let lastHeartbeatMs = Date.now();
+  const { limitMs, isToBlame } = options.timeLimit;
+  const timer = new RunTimer(limitMs);
   const cluster = new SimCluster({
     seed,
-    onHeartbeat: () => {
-      const now = Date.now();
-      if (now - lastHeartbeatMs < timeoutMs * CPU_SAMPLE_SHARE) return;
-      lastHeartbeatMs = now;
-      heartbeatUsage = process.cpuUsage();
-    },
+    onHeartbeat: timer.onHeartbeat,
     names,
     ids: nodeIdsOf(counts, names),
     realms: options.realms,
@@ -141,9 +122,7 @@ export function runScenario(options: RunOptions): SimulationRun {
   let undecided: string | undefined;
   let mustDiscardRealms = false;
   let endlessLoop: EndlessLoop | undefined;
-  const limitMs = timeoutMs * (options.timeoutFactor ?? 1);
-  const cpuBefore = process.cpuUsage();
-  let isStarved = false;
+  let interruption: Interruption | undefined;
   let currentStep: Step | undefined;
   try {
     const script = () => {
@@ -152,25 +131,19 @@ export function runScenario(options: RunOptions): SimulationRun {
         currentStep = step;
       });
     };
-    withTimeout(script, limitMs);
+    timer.run(script);
   } catch (error) {
     if (error instanceof RunEnded) finding = error.finding;
     else if (error instanceof EventStorm) finding = stormFinding(error, cluster);
-    else if ((error as { code?: string }).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
+    else if (isTimeout(error)) {
+      const { running, simulation, nowMs: atMs } = cluster;
+      interruption = timer.interruptionAt(running && `${running} event ${simulation.events}`);
       finding = cluster.pendingFinding;
-      const cpuMs = cpuMsSince(cpuBefore);
-      // Count only user time. A loop that fills the memory then reaches the memory limit first,
-      // even on a slow machine.
-      const eventMs = process.cpuUsage(heartbeatUsage).user / 1000;
-      const isStuck = cluster.running !== undefined && eventMs > Math.min(STUCK_MS, timeoutMs / 4);
-      const hadEnoughCpu =
-        isStuck || (!options.isFirstAttempt && cpuMs > timeoutMs * FAIR_CPU_SHARE);
-      isStarved = finding === undefined && !hadEnoughCpu;
-      if (isStarved) undecided = describeStarvation(cpuMs, limitMs);
-      else if (finding === undefined) {
+      if (finding === undefined && isToBlame(interruption)) {
         endlessLoop = endlessLoopOf(cluster);
-        finding = endlessLoopFinding(endlessLoop, cluster.nowMs);
-      }
+        finding = { ...ENDLESS_LOOP, evidence: describeEndlessLoop(endlessLoop), atMs };
+      } else if (finding === undefined)
+        undecided = describeStarvation(interruption.runCpuMs, limitMs);
       mustDiscardRealms = true;
     } else if (error instanceof NodeProcessError) {
       finding = cluster.pendingFinding ?? nodeProcessFinding(error, cluster);
@@ -213,7 +186,7 @@ export function runScenario(options: RunOptions): SimulationRun {
     noise: cluster.noise,
     crashPoints: crashPointsOf(cluster, scenario),
     scheduleChoices: cluster.scheduleChoices,
-    isStarved,
+    interruption,
     hasNestedCalls: cluster.hasNestedCalls,
     mustDiscardRealms,
     endlessLoop,
@@ -273,84 +246,18 @@ function performStep(cluster: SimCluster, step: Step, actions: Scenario['actions
   }
 }
 
-function stormFinding(error: EventStorm, cluster: SimCluster): Finding {
-  return {
-    kind: 'runaway',
-    ruleId: 'event-storm',
-    rule: 'A node must come to rest between events',
-    evidence: `${error.message}: ${cluster.describeTraffic()}`,
-    lookAt: 'which timer or message causes another of its own kind, at once?',
-    atMs: cluster.nowMs,
-  };
-}
-
-function nodeProcessFinding(error: NodeProcessError, cluster: SimCluster): Finding {
-  if (error.reason === 'hangs') return endlessLoopFinding(endlessLoopOf(cluster), cluster.nowMs);
-  const { ruleId, rule, lookAt } = NODE_PROCESS_RULES[error.reason];
-  const evidence = `${cluster.running ?? 'a node'}: ${error.message}`;
-  return { kind: 'runaway', ruleId, rule, evidence, lookAt, atMs: cluster.nowMs };
-}
-
-const NODE_PROCESS_RULES = {
-  memory: {
-    ruleId: 'out-of-memory',
-    rule: 'The nodes of a run must fit into memory',
-    lookAt: 'what grows with every event, and is never cut?',
-  },
-  ended: {
-    ruleId: 'process-ended',
-    rule: 'A node may not end or replace its own process',
-    lookAt: 'what does this code do that a node cannot do?',
-  },
-};
-
-/** A run that got less than this share of its time limit as CPU time was starved. */
-const FAIR_CPU_SHARE = 0.5;
-
-/**
- * An event is stuck after this much CPU time, or a quarter of the time limit. Normal events take
- * microseconds.
- */
-const STUCK_MS = 1000;
-
-/**
- * CPU time is sampled at this share of the time limit. Sampling every heartbeat took a tenth of the
- * run time.
- */
-const CPU_SAMPLE_SHARE = 0.01;
-
-function cpuMsSince(before: NodeJS.CpuUsage): number {
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1000;
-}
-
 const describeStarvation = (cpuMs: number, limitMs: number) =>
   `the machine is too busy: in ${limitMs / 1000} s this run got ${(cpuMs / 1000).toFixed(2)} s of processor time; try again when less is going on`;
-
-const endlessLoopOf = (cluster: SimCluster): EndlessLoop => ({
-  running: cluster.running ?? 'the scenario',
-  traffic: cluster.describeTraffic(),
-});
-
-function describeEndlessLoop({ running, traffic }: EndlessLoop, location?: string): string {
-  return `${running} did not return${location ? `, and was at ${location}` : ''}; ${traffic}`;
-}
 
 /** Adds to the evidence of an endless loop the source location at which it was seen. */
 export function withLoopLocation(run: SimulationRun, location: string): SimulationRun {
   const { endlessLoop, result } = run;
   if (endlessLoop === undefined || result.finding === undefined) return run;
-  const evidence = formatEvidence(describeEndlessLoop(endlessLoop, location), result.finding.atMs);
-  return { ...run, result: { ...result, finding: { ...result.finding, evidence } } };
-}
-
-function endlessLoopFinding(loop: EndlessLoop, atMs: number): Finding {
+  const located = { ...endlessLoop, location };
+  const evidence = formatEvidence(describeEndlessLoop(located), result.finding.atMs);
   return {
-    kind: 'runaway',
-    ruleId: 'endless-loop',
-    rule: 'Code must return: a loop, or a chain of promises, never ended',
-    evidence: describeEndlessLoop(loop),
-    lookAt: 'which loop waits for something that only another event could bring?',
-    atMs,
+    ...run,
+    endlessLoop: located,
+    result: { ...result, finding: { ...result.finding, evidence } },
   };
 }

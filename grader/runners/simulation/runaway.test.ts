@@ -6,11 +6,13 @@ import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { grade } from '../../grading/grade.ts';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { grade, openRunner } from '../../grading/grade.ts';
+import type { GradeOptions } from '../../grading/options.ts';
+import { loadLab } from '../../lab/load.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { labFolder, ROOT } from '../../os/paths.ts';
-import type { Report } from '../../results/report.ts';
+import { loadSubmission } from '../../submission/load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
 
@@ -30,29 +32,34 @@ function writeSubmission(code: string): void {
   writeFileSync(file, skeleton.replace(signature, `${signature}\n${code}`));
 }
 
-async function gradeWith(code: string, runTimeoutMs: number): Promise<Report> {
+async function gradeWith(code: string, options: Pick<GradeOptions, 'only' | 'runTimeoutMs'>) {
   writeSubmission(code);
-  return grade({
+  const report = await grade({
     lab: 'raft',
     submission: folder,
     seeds: { list: [1] },
-    only: ['A1', 'A2'],
-    jobs: 2,
+    jobs: 1,
     shrinkBudget: 0,
-    runTimeoutMs,
+    ...options,
   });
+  return report.parts.flatMap((part) => part.scenarios);
 }
 
+const LOCATED = /did not return, and was at raft\.ts:\d+:\d+; /;
+const SHORT_TIMEOUT_MS = 400;
+
+test('an endless loop fails each scenario, with its line', { timeout: 0 }, async () => {
+  const options = { only: ['A1', 'A2'], runTimeoutMs: SHORT_TIMEOUT_MS };
+  const finding = { ruleId: 'endless-loop', evidence: expect.stringMatching(LOCATED) };
+  const failure = { verdict: 'failed', firstBad: { finding }, shrunk: { finding } };
+  expect(await gradeWith('for (;;) {}', options)).toMatchObject([failure, failure]);
+});
+
 test.each([
-  ['an endless loop', 'for (;;) {}', 'endless-loop'],
   ['an endless chain of promises', 'for (;;) await null;', 'endless-loop'],
   ['endless recursion', 'const f = (): number => f() + 1; f();', 'node-threw'],
   ['a catastrophic pattern', "/^(a+)+$/.test('a'.repeat(40) + 'b');", 'endless-loop'],
-  [
-    'a heap bomb',
-    "const a: string[] = []; for (;;) a.push('x'.repeat(100) + a.length);",
-    'out-of-memory',
-  ],
+  ['a heap bomb', 'const a = []; for (;;) a.push(new Array(1e5).fill(0.5));', 'out-of-memory'],
   [
     'a bomb outside the heap',
     'const a = []; for (;;) a.push(new Uint8Array(1e7).fill(1));',
@@ -67,23 +74,37 @@ test.each([
     'event-storm',
   ],
   ['a promise that never settles', 'await new Promise(() => {});', 'no-leader'],
-])('%s is named, and does not stop the others', { timeout: 0 }, async (_name, code, rule) => {
-  // A storm hits the limit on events or timers before any time limit.
-  const hitsCountLimit = rule === 'event-storm' || rule === 'contract';
-  const report = await gradeWith(code, hitsCountLimit ? 600_000 : 700);
-  const scenarios = report.parts.flatMap((part) => part.scenarios);
-  expect(scenarios.map((s) => [s.id, s.verdict])).toEqual([
-    ['A1', 'failed'],
-    ['A2', 'failed'],
-  ]);
-  const rules = scenarios.map((s) => s.firstBad?.finding?.ruleId);
-  const evidence = scenarios[0]?.firstBad?.finding?.evidence;
-  if (rule === 'endless-loop')
-    expect(evidence).toMatch(/did not return, and was at raft\.ts:\d+:\d+; /);
-  // Which limit a memory bomb hits first depends on the machine.
-  if (rule === 'out-of-memory') expect(['out-of-memory', 'endless-loop']).toContain(rules[0]);
-  else expect(rules).toEqual([rule, rule]);
+])('%s is named', { timeout: 0 }, async (_name, code, rule) => {
+  // All but loops must hit their own limit before a time limit, however slow the machine is.
+  const runTimeoutMs = rule === 'endless-loop' ? SHORT_TIMEOUT_MS : 600_000;
+  const [scenario] = await gradeWith(code, { only: ['A1'], runTimeoutMs });
+  const { ruleId, evidence } = scenario?.firstBad?.finding ?? {};
+  if (rule === 'endless-loop') expect(evidence).toMatch(LOCATED);
+  expect(ruleId).toBe(rule);
 });
+
+test.runIf(process.platform === 'linux').each(['SIGABRT', 'SIGKILL'] as const)(
+  'a right program passes although its worker is ended by %s',
+  { timeout: 0 },
+  async (signal) => {
+    const lab = await loadLab('raft');
+    const submission = await loadSubmission(lab, join(ROOT, 'solutions', 'raft'));
+    if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
+    const others = childrenOf(process.pid);
+    const runner = await openRunner(lab, submission.loaded, { jobs: 1 });
+    onTestFinished(() => runner.close());
+    const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
+    const ended: string[] = [];
+    const onSeed = ({ seed }: { seed: number }) => {
+      if (seed !== 1) return;
+      ended.push(...childrenOf(process.pid).filter((pid) => !others.includes(pid)));
+      for (const pid of ended) process.kill(Number(pid), signal);
+    };
+    const results = await runner.runSeeds('A1', seeds, { checkTwice: false, onSeed });
+    expect(ended).toHaveLength(1);
+    expect(results).toMatchObject(seeds.map((seed) => ({ seed, verdict: 'passed' })));
+  },
+);
 
 /** V8 checks for a timeout only between JavaScript operations, so this cannot be interrupted. */
 const STUCK = 'Array.prototype.indexOf.call({ length: 2 ** 53 - 1 }, 1);';
@@ -94,11 +115,7 @@ test.runIf(dieWithParentPrefix().length > 0)(
     writeSubmission(STUCK);
     const command = [join(ROOT, 'bin', 'lab.mjs'), 'grade', folder, '--lab', 'raft', '--jobs', '1'];
     const grader = spawn(process.execPath, command, { stdio: 'ignore' });
-    const children = () => {
-      const { pid } = grader;
-      const list = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8');
-      return list.split(' ').filter((child) => child !== '' && cpuTicks(child) > 100);
-    };
+    const children = () => childrenOf(grader.pid).filter((child) => cpuTicks(child) > 100);
     await vi.waitUntil(() => children().length > 0, { timeout: 60_000, interval: 50 });
     const workers = children();
     grader.kill('SIGKILL');
@@ -107,6 +124,9 @@ test.runIf(dieWithParentPrefix().length > 0)(
     });
   },
 );
+
+const childrenOf = (pid: number | undefined) =>
+  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
 
 /** CPU time that a process has used, in ticks of 10 ms. */
 function cpuTicks(pid: string): number {

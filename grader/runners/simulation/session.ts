@@ -26,18 +26,18 @@ import { sampleStacks } from '../../realm/stack-sampler.ts';
 import type { Finding, Step } from '../../results/report.ts';
 import { namesOf } from '../../sim/names.ts';
 import { combineHashes } from '../../trace/hash.ts';
-import {
-  planOf,
-  RUN_TIMEOUT_MS,
-  type RunOptions,
-  runScenario,
-  type SimulationRun,
-  withLoopLocation,
-} from './run.ts';
+import { planOf, runScenario, type SimulationRun, withLoopLocation } from './run.ts';
 import { SharedCode, type SharedCodeOptions } from './shared-code.ts';
+import {
+  RUN_TIMEOUT_MS,
+  type TimeLimit,
+  type TimeLimitOptions,
+  timeLimitsOf,
+} from './time-limits.ts';
+import { RunTimer } from './timeout.ts';
 import { variationsOf } from './variations.ts';
 
-export interface SimulationSessionOptions {
+export interface SimulationSessionOptions extends Pick<TimeLimitOptions, 'isPatient'> {
   readonly lab: SimulatedLab;
   readonly loaded: LoadedBundle;
   readonly bootCode: string;
@@ -54,7 +54,7 @@ export interface SimulationSessionOptions {
   readonly createRemoteRealms?: (code: string) => Realms;
 }
 
-export interface SeedOptions extends SharedCodeOptions {
+export interface SeedOptions extends SharedCodeOptions, Pick<TimeLimitOptions, 'isKnownToLoop'> {
   /** Replaces the plan that the scenario draws. */
   readonly plan?: readonly Step[];
   readonly keepTrace?: boolean;
@@ -81,16 +81,11 @@ interface Program {
   readonly locate: (stack: string) => string | undefined;
 }
 
-type TimeLimit = Pick<RunOptions, 'timeoutFactor' | 'isFirstAttempt'> & {
-  readonly timeoutMs: number;
-};
+/** Runs a plan once, under this limit. */
+type Attempt = (timeLimit: TimeLimit) => SimulationRun;
 
-/** The first attempt gets this share of the time limit, which is enough for any run that ends. */
-const FIRST_ATTEMPT_SHARE = 0.2;
-/** Time limits for the reruns that locate an endless loop. A busy machine needs the longer one. */
+/** The time for which reruns stay in an endless loop to locate it. A busy machine needs longer. */
 const LOOP_SEARCH_MS = [1000, 4000];
-/** A run that was starved twice gets this many times the usual limit. */
-const STARVED_TIMEOUT_FACTOR = 4;
 
 export class SimulationSession implements RunSource {
   readonly lab: SimulatedLab;
@@ -194,8 +189,8 @@ export class SimulationSession implements RunSource {
     options: SeedOptions,
   ): Promise<SimulationRun> {
     const { realms, locate } = this.#programOf(scenario);
-    const attempt = (limit: TimeLimit) => {
-      this.#options.onRun?.(limit.timeoutMs * (limit.timeoutFactor ?? 1));
+    const attempt: Attempt = (timeLimit) => {
+      this.#options.onRun?.(RunTimer.hardLimitOf(timeLimit.limitMs));
       const nodeRealms = realms.acquire(nodeCountOf(scenario, seed, options), { sharedRealm });
       nodeRealms[0]?.api.useSharedCode(sharedCode);
       const run = runScenario({
@@ -204,30 +199,54 @@ export class SimulationSession implements RunSource {
         seed,
         realms: nodeRealms,
         locate,
-        ...limit,
+        timeLimit,
         ...options,
       });
       if (run.mustDiscardRealms) realms.discard();
       return run;
     };
-    const timeoutMs = this.#timeoutMs;
-    let run = attempt({ timeoutMs: timeoutMs * FIRST_ATTEMPT_SHARE, isFirstAttempt: true });
-    if (run.isStarved) run = attempt({ timeoutMs });
-    if (run.isStarved) run = attempt({ timeoutMs, timeoutFactor: STARVED_TIMEOUT_FACTOR });
-    if (options.locatesEndlessLoops && run.endlessLoop !== undefined) {
-      for (const timeoutMs of LOOP_SEARCH_MS) {
-        const rerun = () => void attempt({ timeoutMs, isFirstAttempt: true });
-        const location = locate(await sampleStacks(rerun, timeoutMs));
-        if (location !== undefined) return withLoopLocation(run, location);
-      }
-      return run;
+    const limits = timeLimitsOf({
+      timeoutMs: this.#timeoutMs,
+      isPatient: this.#options.isPatient,
+      isKnownToLoop: options.isKnownToLoop,
+    });
+    let run = attempt(limits.first);
+    while (run.interruption !== undefined && run.result.verdict === 'undecided') {
+      const timeLimit = limits.after(run.interruption);
+      if (timeLimit === undefined) break;
+      // An interrupted attempt can leave a rejection that it was about to catch.
+      await realms.unhandledRejection();
+      run = attempt(timeLimit);
     }
+    if (options.locatesEndlessLoops && run.endlessLoop !== undefined)
+      return locateEndlessLoop(run, attempt, locate);
     const rejection = await realms.unhandledRejection();
     if (rejection === undefined || run.result.verdict === 'failed') return run;
     const node = rejection.slot === undefined ? undefined : run.names[rejection.slot];
     const finding = { ...rejectionFinding(rejection, node, locate), atMs: run.result.virtualMs };
     return { ...run, result: { ...run.result, verdict: 'failed', finding } };
   }
+}
+
+/** Repeats a run that does not return while its stack is sampled, and adds the location. */
+async function locateEndlessLoop(
+  run: SimulationRun,
+  attempt: Attempt,
+  locate: Program['locate'],
+): Promise<SimulationRun> {
+  const { place, beforeEventMs = 0 } = run.interruption ?? {};
+  for (const searchMs of LOOP_SEARCH_MS) {
+    // Stacks are sampled in the first half of a rerun, which must reach the loop by then.
+    const limitMs = searchMs + (place === undefined ? 0 : 2 * beforeEventMs);
+    let hasReachedLoop = false;
+    const stacks = await sampleStacks(() => {
+      const { interruption } = attempt({ limitMs, isToBlame: () => false });
+      hasReachedLoop = place === undefined || interruption?.place === place;
+    }, limitMs);
+    const location = hasReachedLoop ? locate(stacks) : undefined;
+    if (location !== undefined) return withLoopLocation(run, location);
+  }
+  return run;
 }
 
 /** Untrusted code needs a realm per node, and so does a debugger, which must see no reruns. */

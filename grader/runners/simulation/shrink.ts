@@ -67,6 +67,16 @@ export async function shrink(
   return shrunk && isShorter(shrunk) ? shrunk : resultFor(before.plan);
 }
 
+/** Reports a run that is proven to loop, without proving that again. */
+export async function traceEndlessLoop(
+  session: SimulationSession,
+  scenario: Scenario,
+  seed: number,
+): Promise<ShrinkResult | undefined> {
+  const options = { ...TRACED, locatesEndlessLoops: true, isKnownToLoop: true };
+  return unshrunkResultOf(await session.run(scenario, seed, options));
+}
+
 function unshrunkResultOf({
   plan,
   trace,

@@ -1,35 +1,112 @@
-/** A run that is starved of CPU must not be reported as an endless loop. */
+/** A busy machine must not get a right program blamed for an endless loop, or for anything else. */
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { emptyLab, scenarioOf } from '../../testing/run.ts';
+import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../../testing/run.ts';
+import { openLoaded } from './open.ts';
 import { runScenario } from './run.ts';
+import { type Interruption, type TimeLimitOptions, timeLimitsOf } from './time-limits.ts';
 
-const TIMEOUT_MS = 1000;
+/** Cuts off every attempt as `interrupt` says, and returns the verdict and the time that it took. */
+function judge(
+  interrupt: (limitMs: number, attempt: number) => Interruption,
+  options: Partial<TimeLimitOptions> = {},
+) {
+  const limits = timeLimitsOf({ timeoutMs: 10_000, ...options });
+  let totalMs = 0;
+  for (let limit = limits.first, attempt = 0; ; attempt++) {
+    const interruption = interrupt(limit.limitMs, attempt);
+    totalMs += limit.limitMs;
+    if (limit.isToBlame(interruption)) return { verdict: 'failed', totalMs };
+    const next = limits.after(interruption);
+    if (next === undefined) return { verdict: 'undecided', totalMs };
+    limit = next;
+  }
+}
 
-/** Runs a scenario with this script and no nodes. */
-const runOf = (run: () => void) =>
-  runScenario({
+function stuck(place: string | undefined, limitMs: number, cpuMs: number): Interruption {
+  return { place, beforeEventMs: 0, eventMs: limitMs, eventCpuMs: cpuMs, runCpuMs: cpuMs };
+}
+
+test('stalls at different events are never blamed, even if they are charged as CPU time', () => {
+  const cpuTimes = fc.array(fc.nat(7000), { minLength: 6, maxLength: 6 });
+  const property = fc.property(cpuTimes, (cpuMs) => {
+    const stall = (limitMs: number, i: number) =>
+      stuck(`event ${i}`, limitMs, Math.min(limitMs, cpuMs[i] ?? 0));
+    expect(judge(stall).verdict).toBe('undecided');
+  });
+  fc.assert(property, { seed: 1 });
+});
+
+test.each([
+  [1, 3000],
+  [0.25, 7000],
+  [0.05, 52_000],
+])('a loop that gets %d of a CPU is blamed within %i ms', (share, withinMs) => {
+  const { verdict, totalMs } = judge((limitMs) => stuck('event 7', limitMs, limitMs * share));
+  expect(verdict).toBe('failed');
+  expect(totalMs).toBeLessThan(withinMs);
+});
+
+test('a second opinion gives an event the long limit', () => {
+  const loop = (limitMs: number) => stuck('event 7', limitMs, limitMs);
+  expect(judge(loop, { isPatient: true })).toEqual({ verdict: 'failed', totalMs: 10_000 });
+});
+
+test('a run that moves is blamed only once it has had its CPU time', () => {
+  const at = (share: number) => judge((limitMs) => stuck(undefined, limitMs, limitMs * share));
+  expect([at(1).verdict, at(0.1).verdict]).toEqual(['failed', 'undecided']);
+});
+
+const stall = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
+test('a starved run is ended between two events, and is undecided', { retry: 3 }, () => {
+  const limitMs = 1000;
+  let hasUnwound = false;
+  const { result } = runScenario({
     lab: emptyLab(),
-    scenario: scenarioOf({ run, nodes: 0 }),
+    scenario: scenarioOf({
+      nodes: 0,
+      run(cluster) {
+        // An interruption by V8 skips `finally`.
+        try {
+          for (;;) {
+            stall(1);
+            cluster.run(1);
+          }
+        } finally {
+          hasUnwound = true;
+        }
+      },
+    }),
     seed: 1,
     realms: [],
     locate: () => undefined,
-    timeoutMs: TIMEOUT_MS,
-  }).result;
-
-test('a run that is starved of CPU is undecided', () => {
-  const never = new Int32Array(new SharedArrayBuffer(4));
-  const { verdict, undecided } = runOf(() => {
-    Atomics.wait(never, 0, 0, 3 * TIMEOUT_MS);
+    timeLimit: { limitMs, isToBlame: () => false },
   });
-  expect([verdict, undecided]).toEqual(['undecided', expect.stringContaining('too busy')]);
+  expect(result).toMatchObject({
+    verdict: 'undecided',
+    undecided: expect.stringContaining('too busy'),
+  });
+  expect(hasUnwound).toBe(true);
 });
 
-test('a run that is busy until the limit fails, once it has had enough CPU time', () => {
-  const busy = () =>
-    runOf(() => {
-      for (;;);
-    });
-  let result = busy();
-  while (result.verdict === 'undecided') result = busy();
-  expect([result.verdict, result.finding?.ruleId]).toEqual(['failed', 'endless-loop']);
-}, 60_000);
+test('a time limit amid rejected promises neither aborts Node nor leaves a rejection', async () => {
+  const source = 'reject() { Promise.reject(1).catch(() => {}); }';
+  const bundled = await bundleFiles(nodeSource(source));
+  if ('problems' in bundled) throw new Error(JSON.stringify(bundled.problems));
+  const session = await openLoaded(emptyLab(), bundled.loaded, { runTimeoutMs: 30 });
+  let attempts = 0;
+  const scenario = scenarioOf({
+    nodes: 1,
+    run(cluster) {
+      // Calls bring no heartbeat, so only V8 can end the attempts that make them.
+      if (++attempts % 2 === 1) for (;;) cluster.invoke('n1', 'reject');
+    },
+  });
+  for (let seed = 1; seed <= 30; seed++) {
+    const { result } = await session.run(scenario, seed);
+    expect(result.finding?.ruleId).not.toBe('unhandled-rejection');
+  }
+  session.close();
+  expect(attempts).toBeGreaterThanOrEqual(30);
+});

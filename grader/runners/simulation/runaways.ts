@@ -1,0 +1,70 @@
+/** The findings about runs that had to be cut off: by a count, by time or by memory. */
+import type { SimCluster } from '../../cluster/cluster.ts';
+import type { NodeProcessError } from '../../realm/node-process-error.ts';
+import type { Finding, SeedResult } from '../../results/report.ts';
+import type { EventStorm } from '../../sim/simulation.ts';
+
+export const ENDLESS_LOOP = {
+  kind: 'runaway',
+  ruleId: 'endless-loop',
+  rule: 'Code must return: a loop, or a chain of promises, never ended',
+  lookAt: 'which loop waits for something that only another event could bring?',
+} as const;
+
+export const OUT_OF_MEMORY = {
+  kind: 'runaway',
+  ruleId: 'out-of-memory',
+  rule: 'The nodes of a run must fit into memory',
+  lookAt: 'what grows with every event, and is never cut?',
+} as const;
+
+const PROCESS_ENDED = {
+  kind: 'runaway',
+  ruleId: 'process-ended',
+  rule: 'A node may not end or replace its own process',
+  lookAt: 'what does this code do that a node cannot do?',
+} as const;
+
+/** Whether a run failed by a limit that the machine or earlier runs can also bring about. */
+export const hasHitMachineLimit = ({ finding }: SeedResult) =>
+  [ENDLESS_LOOP, OUT_OF_MEMORY, PROCESS_ENDED].some(({ ruleId }) => ruleId === finding?.ruleId);
+
+export function stormFinding(error: EventStorm, cluster: SimCluster): Finding {
+  return {
+    kind: 'runaway',
+    ruleId: 'event-storm',
+    rule: 'A node must come to rest between events',
+    evidence: `${error.message}: ${cluster.describeTraffic()}`,
+    lookAt: 'which timer or message causes another of its own kind, at once?',
+    atMs: cluster.nowMs,
+  };
+}
+
+export function nodeProcessFinding(error: NodeProcessError, cluster: SimCluster): Finding {
+  const atMs = cluster.nowMs;
+  if (error.reason === 'hangs')
+    return { ...ENDLESS_LOOP, evidence: describeEndlessLoop(endlessLoopOf(cluster)), atMs };
+  const evidence = `${cluster.running ?? 'a node'}: ${error.message}`;
+  return { ...(error.reason === 'memory' ? OUT_OF_MEMORY : PROCESS_ENDED), evidence, atMs };
+}
+
+/** The facts from which the evidence of an endless loop is written. */
+export interface EndlessLoop {
+  /** The code that did not return: `n1, in its handler of put,`. Undefined between two events. */
+  readonly running: string | undefined;
+  /** A summary of the messages sent so far. */
+  readonly traffic: string;
+  /** The source location at which the loop was seen. */
+  readonly location?: string;
+}
+
+export const endlessLoopOf = (cluster: SimCluster): EndlessLoop => ({
+  running: cluster.running,
+  traffic: cluster.describeTraffic(),
+});
+
+export function describeEndlessLoop({ running, traffic, location }: EndlessLoop): string {
+  const what =
+    running === undefined ? 'the run used up its processor time' : `${running} did not return`;
+  return `${what}${location ? `, and was at ${location}` : ''}; ${traffic}`;
+}

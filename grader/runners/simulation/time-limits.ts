@@ -1,0 +1,86 @@
+/**
+ * Decides how long each attempt at a run may take, and when the submission is to blame for one that
+ * was cut off. Time alone proves little: a busy machine withholds the CPU, and a process is also
+ * charged for its garbage collector, its compiler and cycles that a hypervisor stole. But runs are
+ * deterministic, so an endless loop stops every attempt at the same event, and a busy machine does
+ * not.
+ */
+
+/** How far an attempt got before it was cut off. */
+export interface Interruption {
+  /** Identifies the event in which a node was running; undefined if none was. */
+  readonly place: string | undefined;
+  /** The real time until that event began, and from then on. */
+  readonly beforeEventMs: number;
+  readonly eventMs: number;
+  readonly eventCpuMs: number;
+  readonly runCpuMs: number;
+}
+
+export interface TimeLimit {
+  /** The real time that the attempt may take. */
+  readonly limitMs: number;
+  /** Whether the run fails if it is cut off like this. Otherwise it is undecided. */
+  readonly isToBlame: (interruption: Interruption) => boolean;
+}
+
+export interface TimeLimitOptions {
+  /** The time that a run may take on an idle machine. */
+  readonly timeoutMs: number;
+  /** Begins with the long limit, as a second opinion on a run that was blamed before. */
+  readonly isPatient?: boolean | undefined;
+  /** The endless loop is proven, and is run only for its trace. */
+  readonly isKnownToLoop?: boolean | undefined;
+}
+
+/** The time limit of one run, which normally takes milliseconds. */
+export const RUN_TIMEOUT_MS = 10_000;
+
+/** The first attempt gets this share of the limit, which is enough for any usual run. */
+const FIRST_ATTEMPT_SHARE = 0.16;
+/** The last attempt gets this many times the limit, as the machine is evidently busy. */
+const LAST_ATTEMPT_FACTOR = 4;
+/** A run that has used this share of the limit as CPU time had a fair chance to end. */
+const FAIR_CPU_SHARE = 0.8;
+/** An event is stuck after this share of the limit as CPU time. Usual ones take microseconds. */
+const STUCK_SHARE = { usual: 0.1, patient: 0.5 };
+/** The margin on the estimate of how long it takes to get stuck again. */
+const ESTIMATE_FACTOR = 1.25;
+
+/** The limits of the attempts at one run. */
+export interface TimeLimits {
+  readonly first: TimeLimit;
+  /** The limit after an attempt that was cut off without blame; undefined if it was the last. */
+  after(interruption: Interruption): TimeLimit | undefined;
+}
+
+export function timeLimitsOf({
+  timeoutMs,
+  isPatient,
+  isKnownToLoop,
+}: TimeLimitOptions): TimeLimits {
+  // A lab may allow longer runs, but no longer events.
+  const usualTimeoutMs = Math.min(timeoutMs, RUN_TIMEOUT_MS);
+  const stuckMs = usualTimeoutMs * (isPatient ? STUCK_SHARE.patient : STUCK_SHARE.usual);
+  const suspects = new Set<string>();
+  const isSuspect = (place: string) => isPatient || isKnownToLoop || suspects.has(place);
+  const isToBlame = ({ place, eventCpuMs, runCpuMs }: Interruption) =>
+    runCpuMs >= timeoutMs * FAIR_CPU_SHARE ||
+    (place !== undefined && isSuspect(place) && eventCpuMs >= stuckMs);
+  const isUnlimited = timeoutMs === Number.POSITIVE_INFINITY;
+  const firstMs = isPatient && !isUnlimited ? usualTimeoutMs : timeoutMs * FIRST_ATTEMPT_SHARE;
+  const laterMs = [timeoutMs, timeoutMs * LAST_ATTEMPT_FACTOR].filter((ms) => ms > firstMs);
+  let wasConfirming = false;
+  return {
+    first: { limitMs: firstMs, isToBlame },
+    after({ place, beforeEventMs, eventMs, eventCpuMs }) {
+      const isNewSuspect = place !== undefined && !isSuspect(place);
+      if (isNewSuspect) suspects.add(place);
+      // A new suspect gets one attempt that is just long enough to get stuck there again.
+      const estimateMs = ESTIMATE_FACTOR * (beforeEventMs + (stuckMs * eventMs) / eventCpuMs);
+      wasConfirming = isNewSuspect && !wasConfirming && estimateMs < timeoutMs;
+      const limitMs = wasConfirming ? estimateMs : laterMs.shift();
+      return limitMs === undefined ? undefined : { limitMs, isToBlame };
+    },
+  };
+}

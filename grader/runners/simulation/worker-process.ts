@@ -1,0 +1,192 @@
+/**
+ * The pool's side of one worker: it starts the process, kills it at a limit of memory or time, and
+ * tells why it has ended.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { hasOwnProcessGroup, type Isolation, nodeOptions } from '../../os/isolation.ts';
+import { dieWithParentPrefix } from '../../os/orphans.ts';
+import { WORKER_FILE } from '../../os/paths.ts';
+import { SIMULATION_FLAGS } from '../../realm/flags.ts';
+import type { Finding } from '../../results/report.ts';
+import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
+import type { OpenJob, WorkerAnswer, WorkerJob } from './worker.ts';
+
+/** A worker that uses more memory than this is killed. */
+export const RSS_BYTES_MAX = 700 * 1024 * 1024;
+const HEAP_MB_MAX = 400;
+/** A submission that gets hold of a host error must not be able to compile code through it. */
+const DISALLOW_EVAL = '--disallow-code-generation-from-strings';
+/**
+ * A worker interrupts endless loops itself, but some built-in functions cannot be interrupted. A
+ * worker that exceeds its announced limit by this much CPU time is stuck in one.
+ */
+const STUCK_CPU_MS = 2000;
+/** The CPU limit for loading the lab and the submission, which takes a fraction of a second. */
+const OPEN_CPU_MS = 20_000;
+/** The real-time limit per seed, for hangs that no other check detects. */
+const SEED_TIMEOUT_MS = 600_000;
+/** V8's last words at a limit of memory. A failed assertion in Node aborts with the same signal. */
+const OUT_OF_MEMORY_TEXT = /out of memory|invalid size error|Fatal process OOM/i;
+const STDERR_CHARS_MAX = 16_384;
+
+/** Why a worker has ended: at a limit, or for a reason that says nothing about the submission. */
+export type Death =
+  | { readonly limit: Omit<Finding, 'atMs'> }
+  | { readonly limit?: undefined; readonly cause: string };
+
+export interface WorkerProcessOptions {
+  readonly isolation: Isolation;
+  readonly onAnswer: (answer: WorkerAnswer) => void;
+  readonly onDeath: (death: Death) => void;
+}
+
+export class WorkerProcess {
+  readonly #child: ChildProcess;
+  readonly #isolation: Isolation;
+  #seed = new Allowance(SEED_TIMEOUT_MS);
+  #run: Allowance | undefined = new Allowance(OPEN_CPU_MS);
+  #killReason: Death | undefined;
+  #stderr = '';
+
+  constructor(open: OpenJob, { isolation, onAnswer, onDeath }: WorkerProcessOptions) {
+    this.#isolation = isolation;
+    this.#child = forkWorker(open, isolation);
+    this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      this.#stderr = (this.#stderr + text).slice(-STDERR_CHARS_MAX);
+      if (process.env.DEBUG) process.stderr.write(text);
+    });
+    this.#child.on('message', (answer: WorkerAnswer) => {
+      if (answer.type === 'begin') this.#seed = new Allowance(SEED_TIMEOUT_MS);
+      if (answer.type === 'attempt') this.#run = new Allowance(answer.allowedMs + STUCK_CPU_MS);
+      onAnswer(answer);
+    });
+    this.#child.on('close', (code, signal) => onDeath(this.#deathBy(signal ?? `code ${code}`)));
+    this.#child.on('error', ({ message }) => {
+      this.kill();
+      onDeath(this.#deathBy(message));
+    });
+    this.#child.send({ ...open, remote: isolation === 'official' } satisfies WorkerJob);
+  }
+
+  send(job: WorkerJob): void {
+    this.#seed = new Allowance(SEED_TIMEOUT_MS);
+    this.#run = undefined;
+    this.#child.send(job);
+  }
+
+  /** Kills the worker if it is over a limit. Call it often while the worker is busy. */
+  checkLimits(): void {
+    if (this.#killReason !== undefined) return;
+    this.#killReason = this.#exceededLimit();
+    if (this.#killReason !== undefined) this.kill();
+  }
+
+  kill(): void {
+    const { pid } = this.#child;
+    if (pid !== undefined && hasOwnProcessGroup(this.#isolation)) {
+      try {
+        process.kill(-pid, 'SIGKILL');
+        return;
+      } catch {
+        // The worker is not yet the leader of its process group, or has already exited.
+      }
+    }
+    this.#child.kill('SIGKILL');
+  }
+
+  #exceededLimit(): Death | undefined {
+    const { pid } = this.#child;
+    if (residentBytes(pid) > RSS_BYTES_MAX) return outOfMemory(RSS_BYTES_MAX / 1024 / 1024);
+    const cpuMs = cpuMsOf(pid);
+    if (this.#run?.isUsedUp(cpuMs) || this.#seed.isUsedUp(cpuMs)) return HUNG;
+    if (!this.#seed.isLongOverdue()) return undefined;
+    return { cause: 'a kill, as one seed made no progress for a long time' };
+  }
+
+  #deathBy(cause: string): Death {
+    if (this.#killReason !== undefined) return this.#killReason;
+    return OUT_OF_MEMORY_TEXT.test(this.#stderr) ? outOfMemory(HEAP_MB_MAX) : { cause };
+  }
+}
+
+/** A process that has not used its allowance in this many times as much real time never will. */
+const OVERDUE_FACTOR = 2;
+
+/** An amount of CPU time. Where that cannot be read, real time stands in for it. */
+class Allowance {
+  readonly #allowedMs: number;
+  readonly #startedAtMs = performance.now();
+  /** The CPU time at the first poll. Most runs end before it. */
+  #cpuBeforeMs: number | undefined;
+
+  constructor(allowedMs: number) {
+    this.#allowedMs = allowedMs;
+  }
+
+  isUsedUp(cpuMs: number | undefined): boolean {
+    this.#cpuBeforeMs ??= cpuMs;
+    if (performance.now() - this.#startedAtMs < this.#allowedMs) return false;
+    return cpuMs === undefined || cpuMs - (this.#cpuBeforeMs ?? cpuMs) > this.#allowedMs;
+  }
+
+  isLongOverdue(): boolean {
+    return performance.now() - this.#startedAtMs > OVERDUE_FACTOR * this.#allowedMs;
+  }
+}
+
+const outOfMemory = (megabytes: number): Death => ({
+  limit: { ...OUT_OF_MEMORY, evidence: `the run needed more than ${megabytes} MB and was ended` },
+});
+
+const HUNG: Death = {
+  limit: {
+    ...ENDLESS_LOOP,
+    evidence: 'a run did not return, not even when it was cut off, and its process was ended',
+  },
+};
+
+function forkWorker({ definition }: OpenJob, isolation: Isolation): ChildProcess {
+  const [execPath = '', ...wrapperArgs] = [...dieWithParentPrefix(), process.execPath];
+  return fork(WORKER_FILE, [], {
+    execPath,
+    execArgv: [
+      ...wrapperArgs,
+      DISALLOW_EVAL,
+      `--max-old-space-size=${HEAP_MB_MAX}`,
+      ...SIMULATION_FLAGS,
+      '--no-warnings',
+      ...nodeOptions(isolation, definition),
+    ],
+    detached: hasOwnProcessGroup(isolation),
+    env: { TZ: 'UTC', LC_ALL: 'C', PATH: process.env.PATH ?? '' },
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    serialization: 'json',
+  });
+}
+
+/**
+ * CPU time that a process has used, on Linux, in its 10 ms ticks; undefined where it cannot be
+ * read.
+ */
+function cpuMsOf(pid: number | undefined): number | undefined {
+  try {
+    // The name of the program is in brackets, and may contain any character.
+    const [, rest = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(/\) (?!.*\) )/s);
+    const [user, system] = rest.split(' ').slice(11, 13);
+    return (Number(user) + Number(system)) * 10;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Resident memory of a process, on Linux; 0 where it cannot be read (the heap limit still holds).
+ */
+function residentBytes(pid: number | undefined): number {
+  try {
+    return Number(readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ')[1]) * 4096;
+  } catch {
+    return 0;
+  }
+}
