@@ -363,4 +363,16 @@ export default [
       'this.#electionTimer = setTimeout(() => {\n      const delayMs = Math.random() * (ELECTION_MS_MAX - ELECTION_MS_MIN);\n      this.#electionTimer = setTimeout(() => void this.#campaign(), delayMs);\n    }, ELECTION_MS_MIN);',
     ],
   ]),
+  {
+    name: 'independent',
+    what: 'Pipelines its batches, reorders them on the follower, and keeps all persistent state in one checksummed journal.',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/raft.ts';\nexport { default } from './alternatives/independent/raft.ts';",
+      },
+    ],
+  },
 ] satisfies Variant[];

@@ -1,0 +1,370 @@
+/**
+ * A pipelined Raft. The leader streams batches without waiting for replies, and writes to its own disk
+ * meanwhile. A follower lets a batch that has overtaken another wait for it. Heartbeats are apart from
+ * replication. All persistent state, snapshots included, is in one journal: a handler changes memory at
+ * once, and holds back its reply until the journal has caught up.
+ */
+import type { NodeId } from 'faultlab/node';
+import { DiskError } from 'faultlab/node';
+import type {
+  Command,
+  InstallSnapshotArgs,
+  InstallSnapshotReply,
+  LogEntry,
+  LogIndex,
+  Proposal,
+  RaftContext,
+  RaftNode,
+  RaftState,
+  RequestVoteArgs,
+  RequestVoteReply,
+  Term,
+} from '../../contract.ts';
+import { Journal } from './journal.ts';
+import { Leader } from './leader.ts';
+import type { Snapshot } from './log.ts';
+import { Log } from './log.ts';
+import type { AppendArgs, AppendReply, Context } from './messages.ts';
+import { CALL } from './messages.ts';
+
+/** An election timeout is between this and twice this. */
+const ELECTION_MS = 250;
+/** For this long after a message of its leader, a node supports no candidate (thesis §4.2.3). */
+const LOYALTY_MS = 200;
+/** How long a batch waits for those that it has overtaken. */
+const REORDER_MS = 30;
+
+interface Ballot {
+  readonly term: Term;
+  readonly votedFor: NodeId | null;
+}
+
+interface Checkpoint {
+  readonly ballot: Ballot;
+  readonly snapshot: Snapshot;
+  readonly entries: readonly LogEntry[];
+}
+
+type Change = Ballot | { readonly first: LogIndex; readonly entries: readonly LogEntry[] };
+
+export default class Raft implements RaftNode {
+  readonly #node: Context;
+  readonly #journal: Journal<Checkpoint, Change>;
+  #ballot: Ballot = { term: 0, votedFor: null };
+  #log = new Log();
+  #commitIndex: LogIndex = 0;
+  #lastApplied: LogIndex = 0;
+
+  #leader: Leader | undefined;
+  #isCandidate = false;
+  /** Counts the restarts of the election timer. A pre-vote is void after the next one. */
+  #timerEpoch = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #leaderHeardAt = Number.NEGATIVE_INFINITY;
+  /** Batches that wait until the log reaches their `prevLogIndex`. */
+  readonly #early = new Set<{ readonly prev: LogIndex; readonly resume: () => void }>();
+
+  #markRecovered: () => void = () => {};
+  readonly #recovered = new Promise<void>((resolve) => {
+    this.#markRecovered = resolve;
+  });
+  #halted = false;
+
+  constructor(node: RaftContext) {
+    this.#node = node;
+    this.#journal = new Journal(node.disk, {
+      checkpoint: () => ({
+        ballot: this.#ballot,
+        snapshot: this.#log.snapshot,
+        entries: this.#log.entries,
+      }),
+      failed: (error) => this.#halt(error),
+    });
+    this.#node.serve('preVote', (args) =>
+      this.#respond(() => this.#onPreVote(args), { voteGranted: false }),
+    );
+    this.#node.serve('requestVote', (args) =>
+      this.#respond(() => this.#onRequestVote(args), { voteGranted: false }),
+    );
+    this.#node.serve('appendEntries', async (args) => {
+      if (args.pipelined) await this.#awaitPredecessors(args.prevLogIndex);
+      return this.#respond<AppendReply>(() => this.#onAppendEntries(args), { success: false });
+    });
+    this.#node.serve('installSnapshot', (args) =>
+      this.#respond(() => this.#onInstallSnapshot(args), {}),
+    );
+  }
+
+  /** @see RaftNode.start */
+  async start(): Promise<void> {
+    try {
+      const records = await this.#journal.recover();
+      if (records !== undefined) this.#replay(...records);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#halt(error);
+      return;
+    }
+    this.#journal.rewrite();
+    if (this.#log.snapshot.index > 0) this.#restore();
+    this.#restartTimer();
+    this.#markRecovered();
+  }
+
+  /** @see RaftNode.propose */
+  propose(command: Command): Proposal {
+    const { term } = this.#ballot;
+    if (this.#leader === undefined) return { isLeader: false, term, index: 0 };
+    return { isLeader: true, term, index: this.#lead(this.#leader, command) };
+  }
+
+  /** @see RaftNode.inspect */
+  inspect(): RaftState {
+    const otherwise = this.#isCandidate ? 'candidate' : 'follower';
+    return {
+      role: this.#leader === undefined ? otherwise : 'leader',
+      term: this.#ballot.term,
+      votedFor: this.#ballot.votedFor,
+      commitIndex: this.#commitIndex,
+      lastApplied: this.#lastApplied,
+      lastLogIndex: this.#log.lastIndex,
+    };
+  }
+
+  /** @see RaftNode.snapshot */
+  snapshot(index: LogIndex, data: string): void {
+    if (index <= this.#log.snapshot.index) return;
+    this.#log.compact({ index, term: this.#log.termAt(index), data });
+    this.#journal.rewrite();
+  }
+
+  /** @see RaftNode.readIndex */
+  readIndex(): Promise<LogIndex | null> {
+    return this.#leader?.readIndex() ?? Promise.resolve(null);
+  }
+
+  // ── Persistence
+
+  #replay(checkpoint: Checkpoint, ...changes: Change[]): void {
+    this.#ballot = checkpoint.ballot;
+    this.#log = new Log(checkpoint.snapshot, [...checkpoint.entries]);
+    for (const change of changes) {
+      if ('first' in change) this.#log.replaceFrom(change.first, change.entries);
+      else this.#ballot = change;
+    }
+  }
+
+  #setBallot(ballot: Ballot): void {
+    this.#ballot = ballot;
+    this.#journal.record(ballot);
+  }
+
+  #store(first: LogIndex, entries: readonly LogEntry[]): void {
+    this.#log.replaceFrom(first, entries);
+    this.#journal.record({ first, entries });
+  }
+
+  /** Runs a handler and replies when its effects are durable; with `refusal` if its term is over then. */
+  async #respond<Reply extends { readonly term: Term }>(
+    handle: () => Reply,
+    refusal: Omit<Reply, 'term'>,
+  ): Promise<Reply> {
+    await this.#recovered;
+    if (this.#halted) return new Promise(() => {});
+    let reply = handle();
+    for (;;) {
+      await this.#journal.sync();
+      if (reply.term === this.#ballot.term) return reply;
+      reply = { ...refusal, term: this.#ballot.term } as Reply;
+    }
+  }
+
+  #halt(error: DiskError): void {
+    this.#node.log(`silent until the next boot: ${error.message}`);
+    this.#halted = true;
+    this.#stepDown(this.#ballot.term);
+    this.#stopTimer();
+  }
+
+  // ── Elections
+
+  #stopTimer(): void {
+    clearTimeout(this.#timer);
+    this.#timerEpoch++;
+  }
+
+  #restartTimer(): void {
+    this.#stopTimer();
+    if (this.#halted) return;
+    this.#timer = setTimeout(() => this.#preVote(), ELECTION_MS * (1 + Math.random()));
+  }
+
+  #stepDown(term: Term): void {
+    if (term > this.#ballot.term) this.#setBallot({ term, votedFor: null });
+    this.#isCandidate = false;
+    if (this.#leader === undefined) return;
+    this.#leader.end();
+    this.#leader = undefined;
+    this.#restartTimer();
+  }
+
+  #preVote(): void {
+    this.#restartTimer();
+    const epoch = this.#timerEpoch;
+    const { term } = this.#ballot;
+    this.#canvass('preVote', term + 1, () => {
+      if (epoch === this.#timerEpoch && term === this.#ballot.term) void this.#campaign(term + 1);
+    });
+  }
+
+  async #campaign(term: Term): Promise<void> {
+    const isRunning = () => this.#isCandidate && this.#ballot.term === term;
+    this.#setBallot({ term, votedFor: this.#node.id });
+    this.#isCandidate = true;
+    this.#stopTimer();
+    const epoch = this.#timerEpoch;
+    await this.#journal.sync();
+    // The timeout begins only now, so that a slow disk does not use it up.
+    if (epoch === this.#timerEpoch) this.#restartTimer();
+    if (!isRunning()) return;
+    this.#canvass('requestVote', term, () => {
+      if (isRunning()) this.#takeOffice(term);
+    });
+  }
+
+  /** Asks all peers, and calls `won` once when a majority, with this node, has said yes. */
+  #canvass(method: 'preVote' | 'requestVote', term: Term, won: () => void): void {
+    const { id, peers } = this.#node;
+    const { lastIndex, lastTerm } = this.#log;
+    const args = { term, candidateId: id, lastLogIndex: lastIndex, lastLogTerm: lastTerm };
+    let missing = Math.floor((peers.length + 1) / 2);
+    if (missing === 0) won();
+    for (const peer of peers) {
+      this.#node.call(peer, method, args, CALL).then(
+        (reply) => {
+          if (reply.term > this.#ballot.term) this.#stepDown(reply.term);
+          else if (reply.voteGranted && --missing === 0) won();
+        },
+        () => {}, // no reply is no vote
+      );
+    }
+  }
+
+  #takeOffice(term: Term): void {
+    this.#isCandidate = false;
+    this.#stopTimer();
+    this.#leader = new Leader(
+      {
+        node: this.#node,
+        log: this.#log,
+        commitIndex: () => this.#commitIndex,
+        commit: (index) => this.#commit(index),
+        stepDown: (seen) => this.#stepDown(seen),
+      },
+      term,
+    );
+    this.#lead(this.#leader, null);
+  }
+
+  #onPreVote(args: RequestVoteArgs): RequestVoteReply {
+    const { term } = this.#ballot;
+    return { term, voteGranted: args.term > term && !this.#hasLeader() && this.#isUpToDate(args) };
+  }
+
+  #onRequestVote(args: RequestVoteArgs): RequestVoteReply {
+    if (this.#hasLeader()) return { term: this.#ballot.term, voteGranted: false };
+    if (args.term > this.#ballot.term) this.#stepDown(args.term);
+    const { term, votedFor } = this.#ballot;
+    const isFree = votedFor === null || votedFor === args.candidateId;
+    const voteGranted = args.term === term && isFree && this.#isUpToDate(args);
+    if (voteGranted) {
+      if (votedFor === null) this.#setBallot({ term, votedFor: args.candidateId });
+      this.#restartTimer();
+    }
+    return { term, voteGranted };
+  }
+
+  #hasLeader(): boolean {
+    return this.#leader !== undefined || performance.now() - this.#leaderHeardAt < LOYALTY_MS;
+  }
+
+  #isUpToDate({ lastLogIndex, lastLogTerm }: RequestVoteArgs): boolean {
+    const { lastIndex, lastTerm } = this.#log;
+    return lastLogTerm === lastTerm ? lastLogIndex >= lastIndex : lastLogTerm > lastTerm;
+  }
+
+  // ── Replication
+
+  /** Appends an entry as leader, and sends it while the disk writes it. */
+  #lead(leader: Leader, command: Command | null): LogIndex {
+    const index = this.#log.lastIndex + 1;
+    this.#store(index, [{ term: this.#ballot.term, command }]);
+    void this.#journal.sync().then(() => leader.persisted(index));
+    leader.replicate();
+    return index;
+  }
+
+  /** Follows the leader of `term`, unless that term is over. */
+  #follow(term: Term): boolean {
+    if (term < this.#ballot.term) return false;
+    this.#stepDown(term);
+    this.#leaderHeardAt = performance.now();
+    this.#restartTimer();
+    return true;
+  }
+
+  #awaitPredecessors(prev: LogIndex): Promise<void> | undefined {
+    if (prev <= this.#log.lastIndex) return undefined;
+    return new Promise((resolve) => {
+      const resume = () => {
+        clearTimeout(timer);
+        this.#early.delete(batch);
+        resolve();
+      };
+      const timer = setTimeout(resume, REORDER_MS);
+      const batch = { prev, resume };
+      this.#early.add(batch);
+    });
+  }
+
+  #onAppendEntries(args: AppendArgs): AppendReply {
+    if (!this.#follow(args.term)) return { term: this.#ballot.term, success: false };
+    const { term, prevLogIndex, prevLogTerm, entries } = args;
+    const log = this.#log;
+    if (!log.matches(prevLogIndex, prevLogTerm)) {
+      const index = log.lastPossibleMatch(prevLogIndex, prevLogTerm);
+      return { term, success: false, hint: { index, term: log.termAt(index) } };
+    }
+    const known = entries.findIndex((entry, i) => !log.matches(prevLogIndex + 1 + i, entry.term));
+    if (known >= 0) this.#store(prevLogIndex + 1 + known, entries.slice(known));
+    this.#commit(Math.min(args.leaderCommit, prevLogIndex + entries.length));
+    for (const batch of this.#early) if (batch.prev <= log.lastIndex) batch.resume();
+    return { term, success: true };
+  }
+
+  #onInstallSnapshot(args: InstallSnapshotArgs): InstallSnapshotReply {
+    const { lastIncludedIndex: index, lastIncludedTerm: term, data } = args;
+    if (this.#follow(args.term) && index > this.#lastApplied) {
+      this.#log.compact({ index, term, data });
+      this.#journal.rewrite();
+      this.#restore();
+    }
+    return { term: this.#ballot.term };
+  }
+
+  #restore(): void {
+    const { snapshot } = this.#log;
+    this.#commitIndex = snapshot.index;
+    this.#lastApplied = snapshot.index;
+    this.#node.emit('restore', snapshot);
+  }
+
+  #commit(upTo: LogIndex): void {
+    this.#commitIndex = Math.max(this.#commitIndex, upTo);
+    while (this.#lastApplied < this.#commitIndex) {
+      const index = ++this.#lastApplied;
+      const { term, command } = this.#log.at(index);
+      this.#node.emit('apply', { index, term, command });
+    }
+  }
+}
