@@ -66,6 +66,42 @@ const variants: readonly Variant[] = [
     what: 'Fencing tokens grow by ten.',
     edit: [lease('const token = version + 1;', 'const token = (version + 1) * 10;')],
   },
+  {
+    name: 'independent',
+    what: 'Numbers its puts so that it never answers maybe, queues for the lock, and renews a lease without reading it.',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/server.ts';\nexport { default } from './alternatives/independent/server.ts';",
+      },
+      {
+        file: 'client.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/client.ts';\nexport { default } from './alternatives/independent/client.ts';",
+      },
+      {
+        file: 'lock.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/lock.ts';\nexport { default } from './alternatives/independent/lock.ts';",
+      },
+      {
+        file: 'lease.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/lease.ts';\nexport { default } from './alternatives/independent/lease.ts';",
+      },
+      {
+        file: 'storage.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/storage.ts';\nexport { default } from './alternatives/independent/storage.ts';",
+      },
+    ],
+  },
 ];
 
 export default variants;
