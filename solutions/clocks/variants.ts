@@ -135,6 +135,48 @@ const variants: readonly Variant[] = [
     what: 'The timestamp is 3 ms after the end of the interval.',
     edit: [store('this.#time.now().latestMs, this', 'this.#time.now().latestMs + 3, this')],
   },
+  {
+    name: 'independent',
+    what: 'Uses the mutex of Ricart and Agrawala, a broadcast of differences, a hybrid clock in one integer, and one agenda for commits and reads.',
+    edit: [
+      {
+        file: 'lamport.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/lamport.ts';\nexport { default } from './alternatives/independent/lamport.ts';",
+      },
+      {
+        file: 'mutex.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/mutex.ts';\nexport { default } from './alternatives/independent/mutex.ts';",
+      },
+      {
+        file: 'vector.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/vector.ts';\nexport { default } from './alternatives/independent/vector.ts';",
+      },
+      {
+        file: 'broadcast.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/broadcast.ts';\nexport { default } from './alternatives/independent/broadcast.ts';",
+      },
+      {
+        file: 'hlc.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/hlc.ts';\nexport { default } from './alternatives/independent/hlc.ts';",
+      },
+      {
+        file: 'store.ts',
+        find: '',
+        replace:
+          "export * from './alternatives/independent/store.ts';\nexport { default } from './alternatives/independent/store.ts';",
+      },
+    ],
+  },
 ];
 
 export default variants;
