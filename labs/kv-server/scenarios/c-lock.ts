@@ -68,7 +68,13 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       workload.release(c1);
       cluster.note(`${c1} releases the lock, and hears no reply to its puts`);
       workload.conflictQuestion = 'who may hold the lock by the time a release is retried?';
-      cluster.runUntil(() => workload.holder !== undefined, ACQUIRE_WITHIN_MS);
+      const isTaken = () => workload.holder !== undefined;
+      if (!cluster.runUntil(isTaken, ACQUIRE_WITHIN_MS)) {
+        // A release may need a reply first, as when waiters write to the key of the lock, too.
+        cluster.filter(undefined);
+        cluster.note(`${c1} hears replies again`);
+        cluster.runUntil(isTaken, ANSWER_WITHIN_MS + ACQUIRE_WITHIN_MS);
+      }
       const first = workload.holder ?? workload.failStuck();
       cluster.note(`${first} has the lock; from now on ${c1} hears replies again`);
       // c1 retries. If that wrongly frees the lock, the waiting client has time to take it.

@@ -293,6 +293,11 @@ export class RaftWorkload {
     return majority;
   }
 
+  /** Whether any node was given a snapshot. */
+  get hasSnapshots(): boolean {
+    return this.#snapshots.size > 0;
+  }
+
   /**
    * Checks that a restarted node restores its latest snapshot. Without this check, a submission
    * that ignores snapshots would pass part D.

@@ -269,6 +269,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       workload.snapshotEvery = shortEnd;
       cluster.run(1500);
       cluster.filter(undefined);
+      // A leader that waits for replies before it sends more has committed in other steps.
+      if (!workload.hasSnapshots) workload.snapshotEvery = 1;
       // What was committed since must be on n2 or on n3.
       cluster.crash(n1);
       workload.commit({ nodes: [n2, n3] });

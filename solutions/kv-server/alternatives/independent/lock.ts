@@ -9,7 +9,6 @@ import type { Kv, LockLike, Version } from '../../contract.ts';
 const POLL_MS = 60;
 /** How long a free lock is kept for the head of the queue. */
 const COURTESY_MS = 400;
-const RELEASE_PATIENCE_MS = 500;
 
 interface State {
   readonly holder: string | null;
@@ -53,9 +52,7 @@ export default class Lock implements LockLike {
     for (;;) {
       const { holder, queue, version } = await this.#read();
       if (holder !== this.#owner) return;
-      // Others wait, so a put that is slow to answer is not waited for: the next read tells as much.
-      const put = this.#write({ holder: null, queue }, version);
-      if (await Promise.race([put, sleep(RELEASE_PATIENCE_MS)])) return;
+      if (await this.#write({ holder: null, queue }, version)) return;
     }
   }
 

@@ -80,7 +80,7 @@ export class Leader {
   }
 
   #tick(): void {
-    for (const progress of this.#followers.values()) progress.tick(this.#log.snapshot.index);
+    for (const progress of this.#followers.values()) progress.tick();
     if (this.#quorum(0, ({ silence }) => -silence) <= -QUORUM_PATIENCE) {
       this.#replica.stepDown(this.#term);
       return;

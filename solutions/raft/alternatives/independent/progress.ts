@@ -10,7 +10,7 @@ const WINDOW = 8;
 /** After this many heartbeats without progress, what is in flight counts as lost. */
 const BATCH_PATIENCE = 4;
 const SNAPSHOT_PATIENCE = 10;
-/** A snapshot is not sent again to a follower that has been silent for more heartbeats than this. */
+/** Nothing is sent again to a follower that has been silent for more heartbeats than this. */
 const RESPONSIVE = 2;
 
 export class Progress {
@@ -72,11 +72,10 @@ export class Progress {
     if (!outdated) this.#probe(Math.max(this.match + 1, Math.min(prev, candidate + 1)));
   }
 
-  tick(snapshotIndex: LogIndex): void {
+  tick(): void {
     this.silence++;
     if (this.idle || --this.#patience > 0) return;
-    const next = this.#streaming ? this.match + 1 : this.next;
-    if (next > snapshotIndex || this.silence <= RESPONSIVE) this.#probe(next);
+    if (this.silence <= RESPONSIVE) this.#probe(this.#streaming ? this.match + 1 : this.next);
   }
 
   #probe(next: LogIndex): void {
