@@ -1,7 +1,7 @@
 /**
  * The contract of the labs on real servers: the reference and its variants pass, the skeleton and
- * no-op programs earn nothing, every mutant is killed by the scenario that it names, and no cluster
- * is left behind.
+ * no-op programs earn nothing, every mutant is killed by the scenario that it names, every clause
+ * catches a mutant, and no cluster is left behind.
  *
  *     npm run servers [-- --lab SLUG --system NAME --only reference,variants,skeleton,no-op,mutants]
  *
@@ -11,6 +11,7 @@
  */
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
+import { clauseProblemsOf, type Kill } from '../../grader/authoring/clause-coverage.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { type CatalogEntry, course } from '../../grader/lab/catalog.ts';
@@ -140,7 +141,7 @@ async function gradeUntilKilled(lab: ServerLab, { edit, killedBy }: Mutant): Pro
   }
 }
 
-async function checkMutant(lab: ServerLab, mutant: Mutant): Promise<void> {
+async function checkMutant(lab: ServerLab, mutant: Mutant): Promise<Kill | undefined> {
   const { name, killedBy } = mutant;
   const report = await gradeUntilKilled(lab, mutant);
   const finding = firstFindingOf(report);
@@ -148,6 +149,18 @@ async function checkMutant(lab: ServerLab, mutant: Mutant): Promise<void> {
   if (finding && !finding.lookAt?.includes('?'))
     assertThat(false, `${name}: its finding asks a question`);
   if (options.show || finding === undefined) printFailures(report);
+  return finding && { mutant: name, finding };
+}
+
+function checkClauses(lab: ServerLab, kills: readonly Kill[]): void {
+  if (lab.clauses === undefined) return;
+  const found = clauseProblemsOf(lab, kills);
+  for (const problem of found) assertThat(false, `${lab.slug}: ${problem}`);
+  if (found.length === 0)
+    assertThat(
+      true,
+      `${lab.slug}: each clause catches a mutant, and each broken rule is in a clause`,
+    );
 }
 
 async function checkLab(lab: ServerLab, entry: CatalogEntry): Promise<void> {
@@ -160,8 +173,15 @@ async function checkLab(lab: ServerLab, entry: CatalogEntry): Promise<void> {
     if (names.has(variant.name)) await checkCorrect(lab, variant);
   if (checks.has('skeleton')) await checkSkeleton(lab);
   if (checks.has('no-op')) await checkNoOps(lab);
-  for (const mutant of checks.has('mutants') ? mutants : [])
-    if (names.has(mutant.name) && mutant.equivalent === undefined) await checkMutant(lab, mutant);
+  if (!checks.has('mutants')) return;
+  const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
+  const selected = killable.filter(({ name }) => names.has(name));
+  const kills: Kill[] = [];
+  for (const mutant of selected) {
+    const kill = await checkMutant(lab, mutant);
+    if (kill) kills.push(kill);
+  }
+  if (selected.length === killable.length) checkClauses(lab, kills);
 }
 
 const announcedSystems = new Set<string>();
