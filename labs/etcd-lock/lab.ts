@@ -1,5 +1,6 @@
 /** The two things that applications do with etcd: hold a lock, and follow changes. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import fence from './scenarios/a-fencing.ts';
 import mirror from './scenarios/b-mirror.ts';
 
@@ -12,6 +13,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '6–7',
   clustersPerCore: 2,
+  clauses,
   parts: [
     { id: 'A', title: 'Leases and fences', scenarios: fence },
     { id: 'B', title: 'Miss nothing', scenarios: mirror },

@@ -6,7 +6,7 @@ import { type Drill, EtcdError, type ServerOf } from 'faultlab';
 
 export type EtcdDrill = Drill<'etcd'>;
 export type EtcdServer = ServerOf<'etcd'>;
-type Interceptor = NonNullable<Parameters<EtcdDrill['intercept']>[0]>;
+export type Interceptor = NonNullable<Parameters<EtcdDrill['intercept']>[0]>;
 
 /** A request that is lost in an election is never answered, so time out early and retry. */
 export const SHORT_TIMEOUT = { withinMs: 1500 };
@@ -80,9 +80,11 @@ export function allowOnly(drill: EtcdDrill, allowed: readonly string[], inner?: 
 /** An intercepted request of the submission, which waits until `pass` or `lose` is called. */
 export interface HeldRequest {
   readonly op: string;
-  /** Delivers the request and returns its answer to the submission. */
+  /** The leases that the call has been granted so far. */
+  readonly leases: readonly string[];
+  /** Delivers the request, unless `deliver` has, and returns its answer to the submission. */
   pass(): void;
-  /** Delivers the request and discards the answer. */
+  /** Delivers the request and holds back the answer. */
   deliver(): Promise<void>;
   /** Gives the submission an error instead of an answer. */
   lose(code: 'no-answer' | 'unavailable'): void;
@@ -98,15 +100,25 @@ export async function holdRequest<T>(
   call: () => Promise<T>,
 ): Promise<{ readonly held: HeldRequest | undefined; readonly result: Promise<T> }> {
   let count = 0;
+  const leases: string[] = [];
   const reached = new Promise<HeldRequest>((hold) => {
     allowOnly(drill, CLIENT_OPERATIONS, ({ node, op }, perform) => {
-      if (!matches(op, ++count)) return perform();
+      let answer: Promise<unknown> | undefined;
+      const sendOnce = () => {
+        answer ??= perform().then((value) => {
+          if (op === 'grant') leases.push(String(value));
+          return value;
+        });
+        return answer;
+      };
+      if (!matches(op, ++count)) return sendOnce();
       allowOnly(drill, CLIENT_OPERATIONS);
       return new Promise((resolve, reject) => {
         hold({
           op,
-          pass: () => resolve(perform()),
-          deliver: async () => void (await perform().catch(() => {})),
+          leases,
+          pass: () => resolve(sendOnce()),
+          deliver: async () => void (await sendOnce().catch(() => {})),
           lose: (code) => reject(new EtcdError({ code, message: `${node}: request timed out` })),
         });
       });

@@ -6,6 +6,11 @@ const mirror = mutantsIn('mirror.ts');
 
 const CLAIM = 'await retry(() => node.txn(claim)).catch(ignoreExpiredLease);';
 const FENCE = 'const compare = [{ key: LOCK_KEY, createRevision: hold.token }];';
+const NAME_AS_VALUE = { file: 'holder.ts', find: "value: 'held'", replace: 'value: name' };
+const LEASE_AS_VALUE = [
+  { file: 'holder.ts', find: "value: 'held'", replace: 'value: lease' },
+  { file: 'holder.ts', find: 'createRevision: hold.token', replace: 'value: hold.lease' },
+];
 const RELIST = "if (error.code === 'compacted') revision = undefined;";
 
 export default defineMutants([
@@ -21,6 +26,56 @@ export default defineMutants([
     killedBy: 'A1',
     find: 'token: entry.createRevision',
     replace: 'token: entry.modRevision - entry.createRevision + 1',
+  }),
+  {
+    name: 'clock-as-token',
+    bug: 'The token is the time at which the worker learns that it has the lock.',
+    killedBy: 'A1',
+    edit: [
+      ...LEASE_AS_VALUE,
+      { file: 'holder.ts', find: 'token: entry.createRevision', replace: 'token: Date.now()' },
+    ],
+  },
+  {
+    name: 'token-read-before',
+    bug: 'The token is a revision that the worker reads before it takes the lock.',
+    killedBy: 'A1',
+    edit: [
+      ...LEASE_AS_VALUE,
+      {
+        file: 'holder.ts',
+        find: 'const isFree =',
+        replace: 'const { revision } = await retry(() => node.range(LOCK_KEY));\n  const isFree =',
+      },
+      { file: 'holder.ts', find: 'token: entry.createRevision', replace: 'token: revision' },
+    ],
+  },
+  {
+    name: 'mine-by-name',
+    bug: 'A worker takes the lock for its own if the key names its member.',
+    killedBy: 'A1',
+    edit: [
+      NAME_AS_VALUE,
+      { file: 'holder.ts', find: 'entry?.lease === lease', replace: 'entry?.value === name' },
+    ],
+  },
+  holder('lease-outlasts-acquire', {
+    bug: 'acquire throws when its lease ends before the transaction arrives.',
+    killedBy: 'A1',
+    find: CLAIM,
+    replace: 'await retry(() => node.txn(claim));',
+  }),
+  holder('returns-another-lease', {
+    bug: 'The hold names a second lease, which the key does not have.',
+    killedBy: 'A1',
+    find: 'return { lease, token',
+    replace: 'return { lease: await node.grant(ttlSeconds), token',
+  }),
+  holder('fixed-ttl', {
+    bug: 'Every lease lasts ten seconds, whatever was asked for.',
+    killedBy: 'A2',
+    find: 'node.grant(ttlSeconds)',
+    replace: 'node.grant(10)',
   }),
   holder('any-answer-renews', {
     bug: 'Any answer to a keepalive is taken for success.',
@@ -48,6 +103,21 @@ export default defineMutants([
     killedBy: 'A3',
     find: 'createRevision: hold.token',
     replace: "value: 'held'",
+  }),
+  {
+    name: 'fences-by-name',
+    bug: 'The fence compares the name of the member, which a successor can share.',
+    killedBy: 'A3',
+    edit: [
+      NAME_AS_VALUE,
+      { file: 'holder.ts', find: 'createRevision: hold.token', replace: 'value: name' },
+    ],
+  },
+  holder('data-has-the-lease', {
+    bug: 'The data is written with the lease of the lock, and is deleted with it.',
+    killedBy: 'A3',
+    find: '{ put: key, value }',
+    replace: '{ put: key, value, lease: hold.lease }',
   }),
   holder('deletes-the-key', {
     bug: 'release deletes the key, whoever holds the lock by then.',
@@ -121,6 +191,27 @@ export default defineMutants([
     find: 'await copy.apply(event);',
     replace: 'if (event.revision > revision) await copy.apply(event);',
   }),
+  mirror('revision-asked-apart', {
+    bug: 'The revision of a listing is asked for in a request of its own.',
+    killedBy: 'B1',
+    find: 'await node.range(prefix);',
+    replace:
+      '{ revision: (await node.status()).revision, entries: (await node.range(prefix)).entries };',
+  }),
+  mirror('first-listing-throws', {
+    bug: 'The first listing is outside the loop that handles errors.',
+    killedBy: 'B1',
+    find: 'let revision: number | undefined;',
+    replace: `const first = await cluster.nodes[0].range(prefix);
+  await copy.reset(first);
+  let revision = first.revision;`,
+  }),
+  mirror('ends-with-its-watch', {
+    bug: 'The mirror returns when its first watch is over.',
+    killedBy: 'B2',
+    find: 'await sleep(50);',
+    replace: 'return;',
+  }),
   mirror('forgets-its-place', {
     bug: 'Each new watch begins after the first listing.',
     killedBy: 'B2',
@@ -147,6 +238,12 @@ export default defineMutants([
     common: true,
     find: 'revision = undefined;',
     replace: 'return node.status().then((status) => { revision = status.revision - 1; });',
+  }),
+  mirror('lists-serializably', {
+    bug: 'The listing is serializable, so a member that is behind takes the copy back.',
+    killedBy: 'B4',
+    find: 'node.range(prefix)',
+    replace: 'node.range(prefix, { serializable: true })',
   }),
   {
     name: 'counts-on-other-watches',

@@ -24,6 +24,36 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'checks-its-listing',
+    what: 'The mirror lists serializably, and drops a listing that is not ahead of the copy. The token is the revision of a listing that shows the hold.',
+    edit: [
+      {
+        file: 'mirror.ts',
+        find: 'const listing = await node.range(prefix);',
+        replace: `const listing = await node.range(prefix, { serializable: true });
+      if (listing.revision <= reached) return;`,
+      },
+      {
+        file: 'mirror.ts',
+        find: '  async function follow',
+        replace: '  let reached = 0;\n  async function follow',
+      },
+      {
+        file: 'mirror.ts',
+        find: 'revision = undefined;',
+        replace: '[reached, revision] = [revision, undefined];',
+      },
+      { file: 'holder.ts', find: "value: 'held'", replace: 'value: lease' },
+      { file: 'holder.ts', find: 'createRevision: hold.token', replace: 'value: hold.lease' },
+      {
+        file: 'holder.ts',
+        find: 'const entry = await retry(() => node.get(LOCK_KEY));',
+        replace: 'const { revision, entries: [entry] } = await retry(() => node.range(LOCK_KEY));',
+      },
+      { file: 'holder.ts', find: 'token: entry.createRevision', replace: 'token: revision' },
+    ],
+  },
+  {
     name: 'moves-on-in-silence',
     what: 'The mirror replays from the first revision, and takes the next member after a second of silence.',
     edit: [

@@ -61,11 +61,19 @@ export function audit(calls: readonly CopyCall[], changes: readonly WatchEvent[]
       });
     }
     const before = changes.filter(({ revision }) => revision <= listing.revision);
+    if (before.length < count) {
+      return violated({
+        ruleId: 'never-goes-back',
+        rule: 'A reset never takes the copy back (handout, The contract)',
+        evidence: `the copy was at revision ${reached}, and was reset to revision ${listing.revision}`,
+        lookAt: 'which member gave this listing, and did it have to ask the others?',
+      });
+    }
     const [got, wanted] = [formatEntries(listing.entries), formatEntries(stateAfter(before))];
-    if (got !== wanted || before.length < count) {
+    if (got !== wanted) {
       return violated({
         ruleId: 'true-listing',
-        rule: 'A reset gives the keys as they were at its revision, and never goes back (handout, The contract)',
+        rule: 'A reset gives the keys as they were at its revision (handout, The contract)',
         evidence: `the copy was at revision ${reached}, and got ${got} for revision ${listing.revision}; etcd had ${wanted}`,
         lookAt: 'do the entries and the revision come from one answer?',
       });

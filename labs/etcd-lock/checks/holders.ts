@@ -9,14 +9,25 @@ import {
   pickBySeed,
   read,
   retryUntilAnswered,
+  SHORT_TIMEOUT,
 } from '../../kit/etcd.ts';
 import { type Hold, LOCK_KEY } from '../contract.ts';
 
 /** Long enough never to expire during a run: the scenario decides when a lease ends. */
 const LONG_TTL_SECONDS = 600;
+export const LAPSES_WITHIN_SECONDS = 30;
+
+export const LOCK_LAPSES = {
+  ruleId: 'lock-lapses',
+  rule: 'A lock that is not renewed becomes free after ttlSeconds (handout, The contract)',
+  lookAt: 'how long is the lease, and who keeps it alive?',
+};
 
 export class Holders {
-  /** The members that the worker and its rival talk to. */
+  /**
+   * The members that the worker and its rival talk to. In some variants they are the same, so that
+   * the name of a member identifies no holder.
+   */
   readonly workerNode: EtcdServer;
   readonly rivalNode: EtcdServer;
   readonly #drill: EtcdDrill;
@@ -24,7 +35,8 @@ export class Holders {
   constructor(drill: EtcdDrill) {
     this.#drill = drill;
     this.workerNode = pickBySeed(drill, drill.cluster.nodes);
-    [this.rivalNode] = otherNodes(drill, this.workerNode);
+    const [first, second] = otherNodes(drill, this.workerNode);
+    this.rivalNode = pickBySeed(drill, [first, this.workerNode, second]);
     allowOnly(drill, CLIENT_OPERATIONS);
   }
 
@@ -72,18 +84,54 @@ export class Holders {
   }
 
   /** Revokes the lease, as etcd's leader does when a lease expires. */
-  async expireLease({ lease }: Hold): Promise<void> {
+  async expireLease({ lease }: Pick<Hold, 'lease'>): Promise<void> {
     await retryUntilAnswered(this.#drill, 'the lease to end', () =>
       this.rivalNode.client.revoke(lease).catch((error) => {
         if (!(error instanceof EtcdError && error.code === 'refused')) throw error;
       }),
     );
+    this.#drill.note('the lease ends');
     await this.waitUntilApplied();
   }
 
   /** Waits until every member has applied all that has happened. */
   async waitUntilApplied(): Promise<void> {
     for (const node of this.#drill.cluster.nodes) await read(this.#drill, node, LOCK_KEY);
+  }
+
+  /** Checks the TTL of a hold from `expectAcquire`, without waiting for it to run out. */
+  async expectTtl({ lease }: Hold): Promise<void> {
+    const ttlSeconds = await retryUntilAnswered(this.#drill, 'the TTL of the lease', () =>
+      this.rivalNode.client.keepAlive(lease, SHORT_TIMEOUT),
+    );
+    const excessSeconds = ttlSeconds - LONG_TTL_SECONDS;
+    this.#drill.expect(excessSeconds >= 0 && excessSeconds <= LAPSES_WITHIN_SECONDS, {
+      ...LOCK_LAPSES,
+      evidence: `a lock for ${LONG_TTL_SECONDS} s has a lease for ${ttlSeconds} s`,
+    });
+  }
+
+  expectTokenOrder(earlier: Hold, later: Hold): void {
+    this.#drill.expect(later.token > earlier.token, {
+      ruleId: 'tokens-grow',
+      rule: 'A token is larger than that of every earlier holder (contract, Hold)',
+      evidence: `the holder of token ${later.token} got the lock after that of token ${earlier.token}`,
+      lookAt: 'which number in etcd only grows, and is fixed at the moment when the lock is taken?',
+    });
+  }
+
+  /** Checks that a key still exists after the hold under which it was written has ended. */
+  async expectKept(key: string): Promise<string> {
+    const entry = await read(this.#drill, this.rivalNode, key);
+    return (
+      entry?.value ??
+      this.#drill.fail({
+        ruleId: 'write-stays',
+        rule: 'What a holder has written stays when its hold ends (handout, The contract)',
+        evidence: `the holder had written ${key}; its hold has ended, and the key is gone`,
+        lookAt: 'which keys does etcd delete when a lease ends?',
+      })
+    );
   }
 
   /** Checks that the holder can release the lock. */

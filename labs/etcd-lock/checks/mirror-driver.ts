@@ -14,6 +14,7 @@ import {
 } from '../../kit/etcd.ts';
 import type { Copy } from '../contract.ts';
 import { audit, type CopyCall, formatEvent, stateAfter } from './audit.ts';
+import { ClientFaults } from './client-faults.ts';
 
 /**
  * A key outside the prefix that every change compares and writes, so that a change that is sent
@@ -29,6 +30,7 @@ export class MirrorDriver {
   readonly #prefix: string;
   readonly #changes: WatchEvent[] = [];
   readonly #calls: CopyCall[] = [];
+  readonly #clientFaults = new ClientFaults();
   /**
    * The member that the scenario writes to, and the one on which the mirror last opened a watch.
    */
@@ -65,7 +67,9 @@ export class MirrorDriver {
       },
       apply: async (event) => void this.#calls.push({ type: 'apply', event: { ...event } }),
     };
-    allowOnly(drill, [...READ_OPERATIONS, ...Object.keys(copy)], async ({ node, op }, perform) => {
+    allowOnly(drill, [...READ_OPERATIONS, ...Object.keys(copy)], async (request, send) => {
+      const { node, op } = request;
+      const perform = () => this.#clientFaults.intercept(request, send);
       if (op !== 'range' && op !== 'watch') return perform();
       if (op === 'watch') this.#everWatched.add(node);
       await (isRaced && !this.#isWatching ? this.change() : this.#gate).catch(() => {});
@@ -95,6 +99,12 @@ export class MirrorDriver {
       () => 'it has begun no watch',
     );
     await this.expectFollows();
+  }
+
+  /** Makes the first listing on each member fail. */
+  failFirstListings(): void {
+    this.#clientFaults.failNextListing(this.#drill.cluster.nodes);
+    this.#drill.note('the first listing on each member fails');
   }
 
   /** Runs the scenario's steps one at a time, with no request of the mirror in between. */
@@ -153,6 +163,36 @@ export class MirrorDriver {
       await this.#change();
       if (fault === 'kill and compact') await this.#compact(others);
       return victim;
+    });
+  }
+
+  /** Cuts off a follower that the mirror does not watch, and returns it. */
+  async cutOffBystander(): Promise<EtcdServer> {
+    const drill = this.#drill;
+    const leader = await drill.cluster.leader();
+    return this.#exclusively(async () => {
+      const [first, second] = otherNodes(drill, this.#watched);
+      const bystander = first === leader ? second : first;
+      [this.#writer] = otherNodes(drill, bystander);
+      drill.cluster.links.isolate(bystander.name);
+      this.#clientFaults.failFast(bystander);
+      drill.note(`${bystander.name} is cut off at revision ${this.#revision}`);
+      return bystander;
+    });
+  }
+
+  /**
+   * Makes the mirror list again while one member is behind the copy. A listing fails on each of the
+   * others, so the mirror gets to that member in whichever order it tries them.
+   */
+  compactWithout(behind: EtcdServer): Promise<void> {
+    return this.#exclusively(async () => {
+      const healthy = otherNodes(this.#drill, behind);
+      this.#clientFaults.breakWatches(healthy);
+      this.#clientFaults.failNextListing(healthy);
+      this.#drill.note(`the watches break at revision ${this.#revision}, and keys change`);
+      await this.#change();
+      await this.#compact(healthy);
     });
   }
 

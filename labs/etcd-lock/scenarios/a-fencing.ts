@@ -3,10 +3,11 @@
  * on.
  */
 import type { ServerScenario } from 'faultlab';
-import { type EtcdDrill, holdRequest, pickBySeed, read } from '../../kit/etcd.ts';
-import { Holders } from '../checks/holders.ts';
+import { type EtcdDrill, type EtcdServer, holdRequest, pickBySeed, read } from '../../kit/etcd.ts';
+import { Holders, LAPSES_WITHIN_SECONDS, LOCK_LAPSES } from '../checks/holders.ts';
+import { atEachLoss, atEachStep } from '../checks/steps.ts';
+import { type Hold, LOCK_KEY } from '../contract.ts';
 
-const STEPS_MAX = 8;
 const SHORT_TTL_SECONDS = 2;
 
 const ONE_HOLDER = {
@@ -22,23 +23,36 @@ const FENCED = {
   rule: 'A write of a former holder does not happen, and resolves to false (handout, The contract)',
 };
 
-type StopAtStep = <T>(call: () => Promise<T>) => ReturnType<typeof holdRequest<T>>;
-
 /**
- * Runs one round for each request at which the call can be stopped, and a last round in which it
- * completes.
+ * Lets a rival take and release the lock while an `acquire` waits for a request to arrive, or for
+ * its reply. A token that is not fixed when the lock is taken, such as the time, is then out of
+ * order.
  */
-async function atEachStep(
-  drill: EtcdDrill,
-  round: (stop: StopAtStep) => Promise<void>,
-): Promise<void> {
-  for (let step = 1, isOver = false; !isOver && step <= STEPS_MAX; step++) {
-    await round(async (call) => {
-      const stopped = await holdRequest(drill, (_, count) => count === step, call);
-      isOver = stopped.held === undefined;
-      return stopped;
+async function overtake(drill: EtcdDrill, holders: Holders, late: 'request' | 'reply') {
+  const { workerNode, rivalNode } = holders;
+  await atEachStep(drill, async (stop) => {
+    const { held, result } = await stop(() => holders.tryAcquire(workerNode));
+    if (late === 'reply') await held?.deliver();
+    const key = await holders.lockKey();
+    drill.expect(key === undefined || key.lease !== undefined, {
+      ...LOCK_LAPSES,
+      evidence: `a worker stands still in acquire, and the key ${LOCK_KEY} has no lease`,
     });
-  }
+    // A worker whose lease survives can still take the lock after the rival.
+    const ended = new Set([key?.lease, ...(late === 'reply' ? (held?.leases ?? []) : [])]);
+    for (const lease of ended) if (lease !== undefined) await holders.expireLease({ lease });
+    drill.note(
+      `a rival takes the lock and releases it${held ? `, while the ${late} for a ${held.op} of acquire is on its way` : ''}`,
+    );
+    const rival = await holders.expectAcquire(rivalNode);
+    await holders.expectRelease(rivalNode, rival);
+    held?.pass();
+    const own = await result;
+    if (own === undefined) return;
+    if (own.lease === key?.lease) return holders.expectTokenOrder(own, rival);
+    holders.expectTokenOrder(rival, await holders.expectGranted(own));
+    await holders.expectRelease(workerNode, own);
+  });
 }
 
 const exclusive: ServerScenario<'etcd'> = {
@@ -50,7 +64,7 @@ const exclusive: ServerScenario<'etcd'> = {
   async run(drill) {
     const holders = new Holders(drill);
     const { workerNode, rivalNode } = holders;
-    let lastToken = Number.NEGATIVE_INFINITY;
+    let previous: Hold | undefined;
     await atEachStep(drill, async (stop) => {
       const { held, result } = await stop(() => holders.tryAcquire(workerNode));
       drill.note(
@@ -65,15 +79,12 @@ const exclusive: ServerScenario<'etcd'> = {
         lookAt: exclusive.lookAt,
       });
       const hold = await holders.expectGranted(own ?? rival);
-      drill.expect(hold.token > lastToken, {
-        ruleId: 'tokens-grow',
-        rule: 'A token is larger than that of every earlier holder (contract, Hold)',
-        evidence: `token ${hold.token} came after token ${lastToken}`,
-        lookAt: 'which number in etcd only grows, whoever asks?',
-      });
-      lastToken = hold.token;
+      if (previous) holders.expectTokenOrder(previous, hold);
+      previous = hold;
       await holders.expectRelease(workerNode, hold);
     });
+    await overtake(drill, holders, 'request');
+    await overtake(drill, holders, 'reply');
   },
 };
 
@@ -106,7 +117,16 @@ const expiry: ServerScenario<'etcd'> = {
       ...renewRule,
       evidence: `for the holder it gave ${JSON.stringify(answer)}${held ? '' : ', without a keepAlive'}`,
     });
+    await holders.expectTtl(activeHold);
     await holders.expireLease(activeHold);
+    const expectLost = async ({ name }: EtcdServer, hold: Hold, state: string) => {
+      const lateAnswer = await drill.call('renew', [name, hold]);
+      drill.expect(lateAnswer === false, {
+        ...renewRule,
+        evidence: `its lease had ended and ${state}, yet it gave ${JSON.stringify(lateAnswer)}`,
+      });
+    };
+    await expectLost(rivalNode, activeHold, 'the lock was free');
 
     // On a slow machine such a short lease can expire before acquire returns, and then the lock
     // need not be granted.
@@ -115,19 +135,13 @@ const expiry: ServerScenario<'etcd'> = {
     await drill.eventually(
       async () => (await holders.lockKey()) === undefined,
       {
-        ruleId: 'lock-lapses',
-        rule: 'A lock that is not renewed becomes free (handout, The contract)',
+        ...LOCK_LAPSES,
         evidence: () => `a lock for ${SHORT_TTL_SECONDS} s is still held`,
-        lookAt: 'how long is the lease, and who keeps it alive?',
       },
-      { withinMs: 30_000 },
+      { withinMs: LAPSES_WITHIN_SECONDS * 1000 },
     );
     await holders.expectAcquire(rivalNode);
-    const lateAnswer = await drill.call('renew', [workerNode.name, silent]);
-    drill.expect(lateAnswer === false, {
-      ...renewRule,
-      evidence: `its lease had ended and another held the lock, yet it gave ${JSON.stringify(lateAnswer)}`,
-    });
+    await expectLost(workerNode, silent, 'another held the lock');
   },
 };
 
@@ -149,13 +163,10 @@ const fenced: ServerScenario<'etcd'> = {
           drill.call(call, [workerNode.name, staleHold, ...args]),
         );
         await holders.expireLease(staleHold);
-        const wasInTime = (await read(drill, rivalNode, key))?.value !== 'old';
+        const wasInTime = (await holders.expectKept(key)) !== 'old';
         const successor = await holders.expectAcquire(rivalNode);
         await holders.expectWrite(rivalNode, successor, key, 'of the successor');
-        if (held)
-          drill.note(
-            `only now the ${held.op} of the former holder's ${call} arrives; its lease has ended`,
-          );
+        if (held) drill.note(`only now the ${held.op} of the former holder's ${call} arrives`);
         held?.pass();
         const answer = await result;
         const found = (await read(drill, rivalNode, key))?.value;
@@ -167,44 +178,31 @@ const fenced: ServerScenario<'etcd'> = {
             lookAt: fenced.lookAt,
           },
         );
+        drill.expect(call !== 'release' || (await holders.lockKey())?.lease === successor.lease, {
+          ruleId: 'release-is-fenced',
+          rule: 'release by a former holder does nothing (handout, The contract)',
+          evidence: `token ${successor.token} held the lock, and release with token ${staleHold.token} has freed it`,
+          lookAt: fenced.lookAt,
+        });
         await holders.expireLease(await holders.expectGranted(successor));
       });
     }
-    const last = await holders.expectAcquire(workerNode);
-    await holders.expireLease(last);
-    drill.note('a lease ends, and nobody takes the lock');
-    const answer = await drill.call('write', [workerNode.name, last, key, 'too late']);
-    const found = (await read(drill, rivalNode, key))?.value;
-    drill.expect(answer === false && found !== 'too late', {
-      ...FENCED,
-      evidence: `the lock was free; write with token ${last.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(found)}`,
-      lookAt: 'does your fence ask whether you hold the lock, or only whether another does?',
-    });
+    for (const end of ['has lapsed', 'is released']) {
+      const last = await holders.expectAcquire(workerNode);
+      await holders.expectWrite(workerNode, last, key, 'in time');
+      if (end === 'has lapsed') await holders.expireLease(last);
+      else await holders.expectRelease(workerNode, last);
+      drill.note(`the lock ${end}, and nobody takes it`);
+      const answer = await drill.call('write', [workerNode.name, last, key, 'too late']);
+      const found = await holders.expectKept(key);
+      drill.expect(answer === false && found === 'in time', {
+        ...FENCED,
+        evidence: `the lock was free; write with token ${last.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(found)}`,
+        lookAt: 'does your fence ask whether you hold the lock, or only whether another does?',
+      });
+    }
   },
 };
-
-type WithLoss = <T>(call: () => Promise<T>) => Promise<T>;
-
-/** Runs rounds in which a call loses each of its replies in turn, and then each of its requests. */
-async function atEachLoss(
-  drill: EtcdDrill,
-  round: (withLoss: WithLoss) => Promise<void>,
-): Promise<void> {
-  for (const arrives of [true, false]) {
-    const loss = arrives ? 'is carried out, and its reply is lost' : 'is lost on its way';
-    await atEachStep(drill, (stop) =>
-      round(async (call) => {
-        const { held, result } = await stop(call);
-        if (held) {
-          if (arrives) await held.deliver();
-          drill.note(`the ${held.op} ${loss}`);
-          held.lose(pickBySeed(drill, ['no-answer', 'unavailable'] as const));
-        }
-        return result;
-      }),
-    );
-  }
-}
 
 const lostReply: ServerScenario<'etcd'> = {
   id: 'A4',

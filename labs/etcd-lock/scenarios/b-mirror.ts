@@ -1,6 +1,6 @@
 /** Part B: the four ways in which a watch misses something. */
 import type { ServerScenario } from 'faultlab';
-import { read } from '../../kit/etcd.ts';
+import { type EtcdDrill, read } from '../../kit/etcd.ts';
 import { MirrorDriver } from '../checks/mirror-driver.ts';
 
 const noGap: ServerScenario<'etcd'> = {
@@ -9,7 +9,11 @@ const noGap: ServerScenario<'etcd'> = {
   points: 12,
   nodes: 3,
   lookAt: 'at which revision does the listing end, and at which does the watch begin?',
-  run: (drill) => new MirrorDriver(drill).start({ isRaced: true }),
+  async run(drill) {
+    const mirror = new MirrorDriver(drill);
+    if (drill.seed % 2 === 0) mirror.failFirstListings();
+    await mirror.start({ isRaced: true });
+  },
 };
 
 const killed: ServerScenario<'etcd'> = {
@@ -50,13 +54,23 @@ const silent: ServerScenario<'etcd'> = {
   run: recoversFrom('cut'),
 };
 
+async function listsBesideStaleMember(drill: EtcdDrill): Promise<void> {
+  const mirror = new MirrorDriver(drill);
+  await mirror.start();
+  const behind = await mirror.cutOffBystander();
+  await mirror.expectFollows();
+  await mirror.compactWithout(behind);
+  await mirror.expectFollows();
+}
+
 const compacted: ServerScenario<'etcd'> = {
   id: 'B4',
   title: 'when the missed changes are compacted, the copy begins anew',
   points: 12,
   nodes: 3,
   lookAt: 'which error does no second try cure?',
-  run: recoversFrom('kill and compact'),
+  run: (drill) =>
+    drill.seed % 2 === 0 ? listsBesideStaleMember(drill) : recoversFrom('kill and compact')(drill),
 };
 
 export default [noGap, killed, silent, compacted];
