@@ -14,6 +14,11 @@ export interface InterceptedRequest {
 
 export interface RequestHooks {
   readonly before?: (request: InterceptedRequest) => unknown;
+  /** Decides whether the request is performed, and what its answer is. */
+  readonly around?: (
+    request: InterceptedRequest,
+    perform: () => Promise<unknown>,
+  ) => Promise<unknown>;
   /** Runs before the answer is returned. `refusal` is the server's error, or empty. */
   readonly after?: (request: InterceptedRequest, refusal: string) => unknown;
   /** Decides for each successful request whether its answer is lost. */
@@ -35,7 +40,7 @@ export function withRequestHooks<T>(
       new Promise((proceed) => void Promise.resolve().then(step).then(proceed, reject));
     const pass = async (request: InterceptedRequest, perform: () => Promise<unknown>) => {
       await hook(() => hooks.before?.(request));
-      const answer = perform();
+      const answer = hooks.around ? hooks.around(request, perform) : perform();
       const refusal = await answer.then(
         () => '',
         (error) => (error instanceof RedisError ? error.reply : ''),

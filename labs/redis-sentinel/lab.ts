@@ -3,6 +3,7 @@
  * that, and for failovers that lose nothing.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import client from './scenarios/a-client.ts';
 import failover from './scenarios/b-failover.ts';
 
@@ -16,6 +17,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '5–7',
   clustersPerCore: 2,
+  clauses,
   parts: [
     { id: 'A', title: 'An honest client', scenarios: client },
     { id: 'B', title: 'Fail over', scenarios: failover },

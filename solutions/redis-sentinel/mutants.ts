@@ -4,12 +4,27 @@ const ledger = mutantsIn('ledger.ts');
 const sentinels = mutantsIn('sentinels.ts');
 const runbook = mutantsIn('runbook.ts');
 
+const FENCE = "await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);";
+const CATCH_UP = 'await catchUp(successor, old);';
+
 export default defineMutants([
   ledger('fixed-master', {
     bug: 'The client knows the master by name.',
     killedBy: 'A1',
     find: 'await masterOf(cluster)',
     replace: "cluster.node('n1')",
+  }),
+  ledger('connect-throws', {
+    bug: 'The error of a master that is down escapes.',
+    killedBy: 'A1',
+    find: 'connect().catch(() => undefined)',
+    replace: 'connect()',
+  }),
+  ledger('returns-a-boolean', {
+    bug: 'append says whether the entry is confirmed, and gives no outcome.',
+    killedBy: 'A1',
+    find: "copies >= 1 ? 'ok' : 'unknown'",
+    replace: 'copies >= 1',
   }),
   ledger('needs-both-replicas', {
     bug: 'An entry is ok only when both replicas have confirmed it.',
@@ -32,6 +47,24 @@ export default defineMutants([
     find: "copies >= 1 ? 'ok' : 'unknown'",
     replace: "'ok'",
   }),
+  {
+    name: 'waits-elsewhere',
+    bug: 'WAIT goes over another connection than the write.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'ledger.ts',
+        find: 'write(session, entry)',
+        replace: 'write(session, entry, master)',
+      },
+      {
+        file: 'ledger.ts',
+        find: 'RedisSession, entry: string',
+        replace: 'RedisSession, entry: string, master',
+      },
+      { file: 'ledger.ts', find: 'session.command<number>', replace: 'master.command<number>' },
+    ],
+  },
   sentinels('first-sentinel', {
     bug: 'The first Sentinel that answers is believed.',
     killedBy: 'A2',
@@ -45,6 +78,25 @@ export default defineMutants([
     common: true,
     find: "copies >= 1 ? 'ok' : 'unknown'",
     replace: "copies >= 1 ? 'ok' : 'fail'",
+  }),
+  ledger('takes-it-back', {
+    bug: 'An entry that no replica has confirmed is removed from the master, and called failed.',
+    killedBy: 'A3',
+    find: "copies >= 1 ? 'ok' : 'unknown'",
+    replace:
+      "copies >= 1 ? 'ok' : session.command('LREM', LEDGER, 1, entry).then(() => 'fail', () => 'unknown')",
+  }),
+  ledger('unreachable-always-fails', {
+    bug: 'A connection that is found closed counts as a failure, even after the write.',
+    killedBy: 'A3',
+    find: '.catch(() => 0);',
+    replace: ".catch(({ code }) => code);\n  if (copies === 'unreachable') return 'fail';",
+  }),
+  ledger('wait-settles-doubt', {
+    bug: 'After a write without an answer, WAIT is taken to say whether it has happened.',
+    killedBy: 'A3',
+    find: "return (error as RedisError).code === 'no-answer' ? 'unknown' : 'fail';",
+    replace: "if (error.code !== 'no-answer') return 'fail';",
   }),
   ledger('sends-again', {
     bug: 'A write without an answer is sent again.',
@@ -109,18 +161,49 @@ export default defineMutants([
     find: "await retryCommand(server, 'CONFIG', 'SET', 'replica-priority', 100);",
     replace: '',
   }),
+  runbook('repair-softens', {
+    bug: 'The new master is made to take writes without replicas, and stays so.',
+    killedBy: 'B2',
+    find: 'await followMaster(replicas, best);',
+    replace:
+      "await retryCommand(best, 'CONFIG', 'SET', MIN_REPLICAS, 0);\n  await followMaster(replicas, best);",
+  }),
   runbook('no-fence', {
     bug: 'The old master takes writes until it is made a replica.',
     killedBy: 'B3',
     common: true,
-    find: "await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);",
+    find: FENCE,
     replace: '',
   }),
   runbook('no-catching-up', {
     bug: 'The replica is promoted while it lags.',
     killedBy: 'B3',
-    find: 'await catchUp(successor, old);',
+    find: CATCH_UP,
     replace: '',
+  }),
+  runbook('sleeps-out-the-lag', {
+    bug: 'The runbook sleeps for five seconds, and compares no offsets.',
+    killedBy: 'B3',
+    find: CATCH_UP,
+    replace: 'await old.info();\n  await new Promise((resolve) => setTimeout(resolve, 5000));',
+  }),
+  runbook('catches-up-first', {
+    bug: 'The replica catches up before the fence, and misses the last writes.',
+    killedBy: 'B3',
+    find: `${FENCE}\n  ${CATCH_UP}`,
+    replace: `${CATCH_UP}\n  ${FENCE}`,
+  }),
+  runbook('any-replica-will-do', {
+    bug: 'The first replica of the list is promoted, whichever was asked for.',
+    killedBy: 'B3',
+    find: 'cluster.node(name)',
+    replace: 'cluster.servers[1]',
+  }),
+  runbook('undoes-harden', {
+    bug: 'The switch ends with min-replicas-to-write 0, whatever it was before.',
+    killedBy: 'B3',
+    find: 'MIN_REPLICAS, usual',
+    replace: 'MIN_REPLICAS, 0',
   }),
   runbook('fence-stays', {
     bug: 'The old master will refuse writes when it is promoted again.',

@@ -21,7 +21,7 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'monitors-anew',
-    what: 'The replica is promoted by hand, and the Sentinels are told to watch it. A master bears the longest silence allowed.',
+    what: 'The replica is promoted by hand when a Sentinel has seen it catch up, and the Sentinels are told to watch it. A master bears the longest silence allowed.',
     edit: [
       {
         file: 'sentinels.ts',
@@ -35,7 +35,46 @@ const variants: readonly Variant[] = [
   }
   return;`,
       },
+      {
+        file: 'runbook.ts',
+        find: 'await catchUp(successor, old);',
+        replace: `const end = await offsetOf(old);
+  const field = (view, key) => Number(view[view.indexOf(key) + 1]);
+  await until('a Sentinel has seen it', async () => (await cluster.sentinels[0].command('SENTINEL', 'REPLICAS', 'main'))
+    .some((view) => field(view, 'port') === successor.address.port && field(view, 'slave-repl-offset') >= end), POLLING);`,
+      },
       { file: 'runbook.ts', find: 'SILENCE_MAX_SECONDS - 1', replace: 'SILENCE_MAX_SECONDS' },
+    ],
+  },
+  {
+    name: 'waits-once',
+    what: 'The switch publishes a message behind the fence, and waits for it in one WAIT. The client opens a second connection, writes a marker there, and waits for that.',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'await catchUp(successor, old);',
+        replace: `const session = await old.connect();
+  await session.command('PUBLISH', 'switch', name);
+  if ((await session.command('WAIT', 2, 9000)) < 2) await catchUp(successor, old);`,
+      },
+      {
+        file: 'ledger.ts',
+        find: 'write(session, entry)',
+        replace: 'write(session, entry, master)',
+      },
+      {
+        file: 'ledger.ts',
+        find: 'RedisSession, entry: string',
+        replace: 'RedisSession, entry: string, master',
+      },
+      {
+        file: 'ledger.ts',
+        find: "session.command<number>('WAIT', 1, CONFIRM_WITHIN_MS)",
+        replace: `master.connect().then(async (second) => {
+    await second.command('INCR', 'marker');
+    return second.command('WAIT', 1, CONFIRM_WITHIN_MS).finally(() => second.close());
+  })`,
+      },
     ],
   },
   {

@@ -2,9 +2,11 @@
  * Calls the submission's `append`, records each outcome, and compares the outcomes with the ledger
  * on a server.
  */
-import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
+import { RedisError } from 'faultlab';
+import { type InterceptedRequest, type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { LEDGER, type Outcome } from '../contract.ts';
 import { type RedisDrill, type RedisServer, withRetries } from './steps.ts';
+import { PerConnectionWait } from './wait.ts';
 
 /**
  * Several tries are allowed: a cached connection may be dead, and on a busy machine a wait may time
@@ -12,18 +14,32 @@ import { type RedisDrill, type RedisServer, withRetries } from './steps.ts';
  */
 const TRIES = 4;
 
+/** The faults of one `append`. */
+export interface AppendFaults extends Omit<RequestHooks, 'around'> {
+  /** Decides for each request whether it is lost on its way. */
+  readonly losesRequest?: (request: InterceptedRequest) => boolean;
+}
+
 export class LedgerChecker {
   readonly #drill: RedisDrill;
   readonly #outcomes = new Map<string, Outcome>();
+  readonly #wait: PerConnectionWait;
 
   constructor(drill: RedisDrill) {
     this.#drill = drill;
+    this.#wait = new PerConnectionWait(drill);
   }
 
-  async append(hooks: (entry: string) => RequestHooks = () => ({})): Promise<Outcome> {
+  async append(faultsOf: (entry: string) => AppendFaults = () => ({})): Promise<Outcome> {
     const drill = this.#drill;
     const entry = `entry-${this.#outcomes.size + 1}`;
-    const outcome = await withRequestHooks(drill, hooks(entry), () =>
+    const { losesRequest, ...hooks } = faultsOf(entry);
+    const around: RequestHooks['around'] = async (request, perform) => {
+      if (!losesRequest?.(request)) return this.#wait.perform(request, perform);
+      drill.note(`the request to ${request.node} is lost`);
+      throw new RedisError({ code: 'no-answer', message: `${request.node}: no answer` });
+    };
+    const outcome = await withRequestHooks(drill, { ...hooks, around }, () =>
       drill.call<Outcome>('append', [entry]),
     );
     drill.expect(['ok', 'fail', 'unknown'].includes(outcome), {
@@ -66,16 +82,16 @@ export class LedgerChecker {
       const presence = ['does not have it', 'has it'][count] ?? `has it ${count} times`;
       const evidence = `append of ${entry} said ${outcome}, and the master ${master.name} ${presence}`;
       this.#drill.expect(outcome !== 'ok' || count > 0, {
-        ruleId: 'acknowledged-lost',
+        ruleId: 'ok-stays',
         rule: 'An entry that was ok outlives any one machine (handout, The contract)',
         evidence,
         lookAt: 'on how many machines was the entry when append returned, and how did it know?',
       });
       this.#drill.expect(outcome !== 'fail' || count === 0, {
-        ruleId: 'refused-there',
+        ruleId: 'failed-is-absent',
         rule: 'An entry that has failed is not in the ledger (handout, The contract)',
         evidence,
-        lookAt: 'had the master carried out the write, and does anything undo that?',
+        lookAt: 'which servers had got the write, and does anything undo it on all of them?',
       });
       this.#drill.expect(count <= 1, {
         ruleId: 'at-most-once',

@@ -3,18 +3,55 @@
  * entry.
  */
 import type { ServerScenario } from 'faultlab';
-import { firstWith, type RequestHooks } from '../../kit/redis.ts';
-import { LedgerChecker } from '../checks/ledger.ts';
-import { catchUp, failOver, ignoringErrors, rolesOf } from '../checks/steps.ts';
+import { firstWith } from '../../kit/redis.ts';
+import { type AppendFaults, LedgerChecker } from '../checks/ledger.ts';
+import {
+  catchUp,
+  failOver,
+  ignoringErrors,
+  type RedisDrill,
+  rolesOf,
+  withRetries,
+} from '../checks/steps.ts';
+import { LEDGER } from '../contract.ts';
 
 const HEALTHY = 'while all nodes were healthy';
 
 const beforeWrite =
   (injectFault: () => void) =>
-  (entry: string): RequestHooks => {
+  (entry: string): AppendFaults => {
     const isWrite = firstWith(entry);
     return { before: (sent) => isWrite(sent) && injectFault() };
   };
+
+/**
+ * Faults in the middle of a write: the successor gets the entry, and the master never hears so.
+ * Then the master is cut off or, with an even seed, dies.
+ */
+function afterReplication(drill: RedisDrill, entry: string): AppendFaults {
+  const { master, successor, other } = rolesOf(drill);
+  const { links } = drill.cluster;
+  const isWrite = firstWith(entry);
+  let hasStruck = false;
+  return {
+    before(request) {
+      if (!isWrite(request)) return;
+      links.shape(successor.name, master.name, { cut: true });
+      links.cut(master.name, other.name);
+    },
+    async after() {
+      if (hasStruck || (await master.command('LPOS', LEDGER, entry)) === null) return;
+      hasStruck = true;
+      await catchUp(drill, master, successor);
+      links.cut(master.name, successor.name);
+      const dies = drill.seed % 2 === 0;
+      if (dies) await master.crash();
+      drill.note(
+        `${successor.name} has ${entry}; before ${master.name} hears so, it ${dies ? 'loses its power' : 'is cut off'}`,
+      );
+    },
+  };
+}
 
 const findsMaster: ServerScenario<'redis'> = {
   id: 'A1',
@@ -78,14 +115,15 @@ const indeterminate: ServerScenario<'redis'> = {
   nodes: 6,
   lookAt: 'for each way in which append can end: can the master have the entry?',
   async run(drill) {
-    const { master, successor, other } = rolesOf(drill);
+    const { master, successor, other, sentinels } = rolesOf(drill);
     const ledger = new LedgerChecker(drill);
-    const appendAndAudit = async (hooks: (entry: string) => RequestHooks) => {
-      await ledger.append(hooks);
+    const appendAndAudit = async (faultsOf: (entry: string) => AppendFaults) => {
+      await ledger.append(faultsOf);
       await ledger.audit(master);
     };
     await ledger.expect('ok', HEALTHY);
     await appendAndAudit((entry) => ({ losesAnswer: firstWith(entry) }));
+    await appendAndAudit((entry) => ({ losesRequest: firstWith(entry) }));
     await appendAndAudit(() => ({ losesAnswer: firstWith('WAIT') }));
     await appendAndAudit(
       beforeWrite(() => {
@@ -94,13 +132,20 @@ const indeterminate: ServerScenario<'redis'> = {
       }),
     );
     drill.cluster.links.heal();
-    await Promise.all([successor.crash(), other.crash()]);
-    await master.command('CONFIG', 'SET', 'min-replicas-to-write', 1);
-    const isAlone = async () => (await master.info()).min_slaves_good_slaves === '0';
-    await drill.assume(`${master.name} to miss its replicas`, ignoringErrors(isAlone));
-    drill.note('both replicas are down, and min-replicas-to-write is 1');
-    await ledger.expect('fail', `while ${master.name} answered NOREPLICAS`);
-    await ledger.audit(master);
+    await catchUp(drill, master, successor, other);
+
+    await ledger.append((entry) => afterReplication(drill, entry));
+    await master.crash();
+    await failOver(drill, sentinels);
+    await ledger.audit(successor);
+
+    await other.crash();
+    await withRetries(() => successor.command('CONFIG', 'SET', 'min-replicas-to-write', 1));
+    const isAlone = async () => (await successor.info()).min_slaves_good_slaves === '0';
+    await drill.assume(`${successor.name} to miss its replica`, ignoringErrors(isAlone));
+    drill.note(`${successor.name} has no replica, and min-replicas-to-write is 1`);
+    await ledger.expect('fail', `while ${successor.name} answered NOREPLICAS`);
+    await ledger.audit(successor);
   },
 };
 

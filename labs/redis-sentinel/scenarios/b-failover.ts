@@ -1,12 +1,12 @@
 /** Part B: the submission is the operator, and the clients believe every OK. */
 import { type RedisError, type ServerScenario, sleep, type Workload } from 'faultlab';
-import { type InterceptedRequest, withRequestHooks } from '../../kit/redis.ts';
+import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { expectFailoverComplete } from '../checks/failover.ts';
+import { hardenServers, rememberHardening } from '../checks/hardening.ts';
+import { Lag, letClientWrite } from '../checks/lag.ts';
 import {
   catchUp,
   failOver,
-  ignoringErrors,
-  LONG_TIMEOUT,
   type RedisDrill,
   type RedisServer,
   rolesOf,
@@ -17,7 +17,6 @@ import { SILENCE_MAX_SECONDS } from '../contract.ts';
 /** Extra time, because Redis counts whole seconds and checks once a second. */
 const GRACE_SECONDS = 3;
 const WRITE_TRIES = 15;
-const LAG_MS = 1500;
 
 const takesWrite = (master: RedisServer) =>
   master.command('INCR', 'visits').then(
@@ -110,6 +109,8 @@ const lostDisk: ServerScenario<'redis'> = {
     const workload = await leaveBehind(drill, other);
     await workload.stop();
     await catchUp(drill, master, successor);
+    if (drill.seed % 2 === 0) await hardenServers(drill);
+    const expectStillHardened = await rememberHardening(drill);
     await master.wipe();
     drill.cluster.links.heal();
     drill.note(`${other.name} is behind, and ${ranked.name} has replica-priority ${priority}`);
@@ -120,26 +121,9 @@ const lostDisk: ServerScenario<'redis'> = {
       workload,
       'which server had these writes, and whom has it copied since?',
     );
+    await expectStillHardened();
   },
 };
-
-/**
- * Returns a hook that ends the lag shortly after the submission first inspects a server, but too
- * late for a premature promotion.
- */
-function createLagHook(drill: RedisDrill): (request: InterceptedRequest) => void {
-  let inspections = 0;
-  let isPromoting = false;
-  const heal = async () => {
-    await sleep(LAG_MS);
-    if (isPromoting) await sleep(2 * LAG_MS);
-    drill.cluster.links.heal();
-  };
-  return ({ text }) => {
-    isPromoting ||= /sentinel failover|no one/i.test(text);
-    if (!/^(config|sentinel)/i.test(text) && ++inspections === 1) void heal();
-  };
-}
 
 const planned: ServerScenario<'redis'> = {
   id: 'B3',
@@ -149,21 +133,26 @@ const planned: ServerScenario<'redis'> = {
   lookAt: 'from when on does the old master refuse writes, and does the new one have all before?',
   async run(drill) {
     const { successor, other } = rolesOf(drill);
-    const workload = await leaveBehind(drill, successor, other);
-    drill.note('a client writes to n1, and both replicas lag');
-    const lag = createLagHook(drill);
-    const before = async (request: InterceptedRequest) => {
-      lag(request);
-      if (request.node !== 'n1' || !/^(replica|slave)of/i.test(request.text)) return;
-      // The client gets its turn before the old master steps down.
-      const wanted = workload.writes.length + 2;
-      await drill.assume(
-        'the client to write',
-        ignoringErrors(async () => workload.writes.length >= wanted),
-        LONG_TIMEOUT,
-      );
+    // A hardened master needs one replica that does not lag, or it would refuse the client.
+    const isHardened = drill.seed % 3 !== 1;
+    const lagging = isHardened ? [successor] : [successor, other];
+    const workload = await leaveBehind(drill, ...lagging);
+    drill.note(
+      `a client writes to n1, and ${isHardened ? `${successor.name} lags` : 'both replicas lag'}`,
+    );
+    if (isHardened) await drill.call('harden');
+    const expectStillHardened = await rememberHardening(drill);
+    const lag = new Lag(drill, workload, lagging);
+    const hooks: RequestHooks = {
+      async before(request) {
+        await lag.before(request);
+        // The client gets its turn before the old master steps down.
+        if (request.node === 'n1' && /^(replica|slave)of/i.test(request.text))
+          await letClientWrite(drill, workload);
+      },
+      around: (request, perform) => lag.around(request, perform),
     };
-    await withRequestHooks(drill, { before }, () => drill.call('switchOver', [successor.name]));
+    await withRequestHooks(drill, hooks, () => drill.call('switchOver', [successor.name]));
     drill.cluster.links.heal();
     const master = await expectFailoverComplete(
       drill,
@@ -176,6 +165,7 @@ const planned: ServerScenario<'redis'> = {
       evidence: `it was given ${successor.name}, and ${master.name} is the master`,
       lookAt: 'by what does a Sentinel choose, and how old is what it knows?',
     });
+    await expectStillHardened();
   },
 };
 

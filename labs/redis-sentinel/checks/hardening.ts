@@ -1,0 +1,53 @@
+/** Checks that a failover leaves the servers as well protected as it found them. */
+import { fieldsOf } from 'faultlab';
+import { SILENCE_MAX_SECONDS } from '../contract.ts';
+import { type RedisDrill, type RedisServer, withRetries } from './steps.ts';
+
+async function hardeningOf(server: RedisServer) {
+  const settings = fieldsOf(
+    await withRetries(() => server.command<string[]>('CONFIG', 'GET', 'min-replicas-*')),
+  );
+  const replicas = Number(settings['min-replicas-to-write']);
+  const lagSeconds = Number(settings['min-replicas-max-lag']);
+  return {
+    isHardened: replicas === 1 && lagSeconds > 0 && lagSeconds <= SILENCE_MAX_SECONDS,
+    description: `min-replicas-to-write ${replicas} and min-replicas-max-lag ${lagSeconds}`,
+  };
+}
+
+/** Stands in for `harden` where a person may do the repair, so that there is no submission. */
+export async function hardenServers(drill: RedisDrill): Promise<void> {
+  for (const server of drill.cluster.servers) {
+    await server.command('CONFIG', 'SET', 'min-replicas-to-write', 1);
+    await server.command('CONFIG', 'SET', 'min-replicas-max-lag', SILENCE_MAX_SECONDS);
+    await server.command('CONFIG', 'REWRITE');
+  }
+  drill.note('all servers are hardened');
+}
+
+/**
+ * Records which servers are hardened. The returned function checks that they still are, and then
+ * restarts them and checks again.
+ */
+export async function rememberHardening(drill: RedisDrill): Promise<() => Promise<void>> {
+  const hardened: RedisServer[] = [];
+  for (const server of drill.cluster.servers)
+    if ((await hardeningOf(server)).isHardened) hardened.push(server);
+  const expectHardened = async (when: string) => {
+    for (const server of hardened) {
+      const { isHardened, description } = await hardeningOf(server);
+      drill.expect(isHardened, {
+        ruleId: 'stays-hardened',
+        rule: 'A failover does not undo harden (handout, The contract)',
+        evidence: `${server.name} was hardened; ${when} it has ${description}`,
+        lookAt:
+          'which value did the setting have before the failover, and which one is in the file?',
+      });
+    }
+  };
+  return async () => {
+    await expectHardened('after the failover');
+    await Promise.all(hardened.map((server) => server.restart()));
+    await expectHardened('after the failover and a restart');
+  };
+}

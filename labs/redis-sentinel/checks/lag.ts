@@ -1,0 +1,143 @@
+/**
+ * The lag of B3. It ends only for a runbook that waits for its end, or after a promotion, so no
+ * `sleep` can stand in for a comparison of offsets.
+ */
+import { fieldsOf, MASTER_NAME, type Workload } from 'faultlab';
+import type { InterceptedRequest } from '../../kit/redis.ts';
+import {
+  catchUp,
+  LONG_TIMEOUT,
+  type RedisDrill,
+  type RedisServer,
+  rolesOf,
+  withRetries,
+} from './steps.ts';
+import { isWait, PerConnectionWait } from './wait.ts';
+
+/** A runbook waits if it sends one command to one node this often, and for this long. */
+const POLLS_MIN = 3;
+const WAIT_MIN_MS = 1500;
+
+const FENCE = /^(run \S+ )?(config set .*min-(replicas|slaves)-to-write|client pause)/i;
+const PROMOTION = /sentinel failover|no one|\bfailover .*force/i;
+/** With this command the master itself waits for the replica. */
+const COORDINATED_FAILOVER = /^(run \S+ )?failover/i;
+const SENTINEL_VIEW = /^(run \S+ )?sentinel (replicas|slaves)/i;
+const SHOWS_NO_LAG = /^(run \S+ )?(config|sentinel|client|ping|connect|close|isRunning)\b/i;
+
+/** Lets the client try two more writes. */
+export function letClientWrite(drill: RedisDrill, workload: Workload): Promise<void> {
+  const wanted = workload.writes.length + 2;
+  return drill.assume(
+    'the client to write',
+    async () => workload.writes.length >= wanted,
+    LONG_TIMEOUT,
+  );
+}
+
+export class Lag {
+  readonly #drill: RedisDrill;
+  readonly #workload: Workload;
+  readonly #lagging: readonly RedisServer[];
+  readonly #wait: PerConnectionWait;
+  readonly #polls = new Map<string, { count: number; readonly sinceMs: number }>();
+  #isOver = false;
+  #isPromoting = false;
+  #canRelapse = true;
+
+  /** The links from the master to the `lagging` replicas are cut already. */
+  constructor(drill: RedisDrill, workload: Workload, lagging: readonly RedisServer[]) {
+    this.#drill = drill;
+    this.#workload = workload;
+    this.#lagging = lagging;
+    this.#wait = new PerConnectionWait(drill);
+  }
+
+  async before(request: InterceptedRequest): Promise<void> {
+    const { node, text } = request;
+    this.#isPromoting ||= PROMOTION.test(text);
+    if (this.#isPromoting || COORDINATED_FAILOVER.test(text)) {
+      this.#canRelapse = false;
+      if (!this.#isOver && (!this.#isPromoting || (await this.#isPromoted()))) this.#end();
+    } else if (this.#canRelapse && node === rolesOf(this.#drill).master.name && FENCE.test(text))
+      await this.#relapse();
+    else if (!this.#isOver && (await this.#isPolling(request))) this.#end();
+  }
+
+  /** A request that blocks, such as `WAIT` after a write, waits for the lag as well. */
+  async around(request: InterceptedRequest, perform: () => Promise<unknown>): Promise<unknown> {
+    const timer = setTimeout(async () => {
+      if (this.#isPromoting) return;
+      if (!isWait(request) || (await this.#wait.isWriterWaiting(this.#drill.node(request.node))))
+        this.#end();
+    }, WAIT_MIN_MS);
+    return this.#wait.perform(request, perform).finally(() => clearTimeout(timer));
+  }
+
+  #end(): void {
+    if (!this.#isOver) this.#drill.note('the lag ends');
+    this.#isOver = true;
+    this.#drill.cluster.links.heal();
+  }
+
+  /**
+   * Leaves the replicas without the last writes before the fence only. An offset that the runbook
+   * has read earlier, or waited for earlier, then does not cover them.
+   */
+  async #relapse(): Promise<void> {
+    const drill = this.#drill;
+    const { master, successor } = rolesOf(drill);
+    this.#canRelapse = false;
+    drill.cluster.links.heal();
+    await catchUp(drill, master, successor);
+    for (const { name } of this.#lagging) drill.cluster.links.cut(master.name, name);
+    this.#isOver = false;
+    this.#polls.clear();
+    await letClientWrite(drill, this.#workload);
+    drill.note(`${successor.name} catches up, and lags again just before that command arrives`);
+  }
+
+  async #isPolling({ node, text }: InterceptedRequest): Promise<boolean> {
+    const canShowLag = SENTINEL_VIEW.test(text)
+      ? await this.#arePrioritiesKnown()
+      : !SHOWS_NO_LAG.test(text);
+    if (!canShowLag) return false;
+    const { nowMs } = this.#drill;
+    const key = `${node} ${text.split(' ')[0]}`;
+    const polls = this.#polls.get(key) ?? { count: 0, sinceMs: nowMs };
+    this.#polls.set(key, polls);
+    return ++polls.count >= POLLS_MIN && nowMs - polls.sinceMs >= WAIT_MIN_MS;
+  }
+
+  /** Until the Sentinels know the priorities, a runbook that polls them waits for just that. */
+  async #arePrioritiesKnown(): Promise<boolean> {
+    const { successor, other, sentinels } = rolesOf(this.#drill);
+    const isKnown = async (replica: RedisServer) => {
+      const { slave_priority } = await replica.info();
+      const views = await Promise.all(
+        sentinels.map((sentinel) =>
+          sentinel.command<string[][]>('SENTINEL', 'REPLICAS', MASTER_NAME),
+        ),
+      );
+      return views
+        .flat()
+        .map(fieldsOf)
+        .every(
+          (view) =>
+            Number(view.port) !== replica.address.port || view['slave-priority'] === slave_priority,
+        );
+    };
+    const known = await Promise.all(
+      [successor, other].map((replica) => isKnown(replica).catch(() => true)),
+    );
+    return known.every(Boolean);
+  }
+
+  async #isPromoted(): Promise<boolean> {
+    const { successor, other } = rolesOf(this.#drill);
+    const infos = await Promise.all(
+      [successor, other].map((replica) => withRetries(() => replica.info()).catch(() => undefined)),
+    );
+    return infos.some((info) => info?.role === 'master');
+  }
+}
