@@ -3,6 +3,7 @@
  * losing a write.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import replace from './scenarios/a-replace.ts';
 import quorum from './scenarios/b-quorum.ts';
 import database from './scenarios/c-database.ts';
@@ -16,6 +17,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '7–10',
   clustersPerCore: 2,
+  clauses,
   parts: [
     { id: 'A', title: 'Replace a member', scenarios: replace },
     { id: 'B', title: 'The quorum is lost', scenarios: quorum },

@@ -21,6 +21,27 @@ export default defineMutants([
     find: 'survivors.length <= nodes.length / 2',
     replace: 'survivors.length < nodes.length',
   }),
+  runbook('stops-all', {
+    bug: 'The healthy members are stopped and started again, to begin from a clean state.',
+    killedBy: 'A1',
+    find: 'for (const node of survivors) if (!(await node.isRunning())) await node.start();',
+    replace: `await Promise.all(survivors.map((node) => node.stop()));
+  await Promise.all(survivors.map((node) => node.start()));`,
+  }),
+  members('restarts-in-turn', {
+    bug: 'The healthy members are restarted one at a time, while each is needed for a majority.',
+    killedBy: 'A1',
+    find: '  await node.remove();',
+    replace: '  await node.remove();\n  for (const each of healthy) await each.restart();',
+  }),
+  members('adds-without-looking', {
+    bug: 'addMember is repeated after a lost reply, and the refusal of the second try ends the repair.',
+    killedBy: 'A1',
+    find: 'if (!isThere) await contact.addMember(node.peerUrl);',
+    replace: `await contact.addMember(node.peerUrl).catch((error) => {
+      throw error.code === 'refused' ? new Error(error.message) : error;
+    });`,
+  }),
   members('joins-as-a-founder', {
     bug: 'The newcomer keeps initial-cluster-state new.',
     killedBy: 'A1',
@@ -114,6 +135,12 @@ export default defineMutants([
     killedBy: 'C1',
     find: 'contact.disarm()',
     replace: 'contact.status()',
+  }),
+  runbook('replaces-one-more', {
+    bug: 'A healthy member is replaced as well, to be on the safe side.',
+    killedBy: 'C2',
+    find: 'await reclaimSpace(nodes);',
+    replace: 'await replace(cluster, healthy[1], [healthy[0], corrupt]);',
   }),
   database('trusts-the-first', {
     bug: 'Whoever differs from n1 is taken for corrupt, even when n1 is the one.',

@@ -65,10 +65,20 @@ export async function rememberIds(
   };
 }
 
-async function expectMember(drill: EtcdDrill, node: EtcdServer, when: string): Promise<void> {
+/** A time at which the members are checked. With a `ruleId`, all failures are reported under it. */
+interface Moment {
+  readonly when: string;
+  readonly ruleId?: string;
+}
+
+async function expectMember(
+  drill: EtcdDrill,
+  node: EtcdServer,
+  { when, ruleId }: Moment,
+): Promise<void> {
   const { name, client } = node;
   const serves = {
-    ruleId: 'member-serves',
+    ruleId: ruleId ?? 'member-serves',
     rule: 'Every node runs, and answers a linearizable read (handout, The contract)',
   };
   let lastError = '';
@@ -107,21 +117,21 @@ async function expectMember(drill: EtcdDrill, node: EtcdServer, when: string): P
     .sort()
     .join(', ');
   drill.expect(listed === nodes.map((other) => other.name).join(', '), {
-    ruleId: 'all-vote',
+    ruleId: ruleId ?? 'all-vote',
     rule: 'Every node is a voting member, and there is no other member (handout, The contract)',
     evidence: `${when}, the members that ${name} knows are: ${listed}`,
     lookAt: 'how many votes make a majority of these, and which flag or step has left the list so?',
   });
 }
 
-async function expectMembers(drill: EtcdDrill, when: string): Promise<void> {
-  await Promise.all(drill.cluster.nodes.map((node) => expectMember(drill, node, when)));
+async function expectMembers(drill: EtcdDrill, moment: Moment): Promise<void> {
+  await Promise.all(drill.cluster.nodes.map((node) => expectMember(drill, node, moment)));
 }
 
 /** Checks that all nodes serve as one cluster with all writes, both now and after a restart. */
 export async function expectRepaired(drill: EtcdDrill, workload: Workload): Promise<void> {
   const { nodes } = drill.cluster;
-  await expectMembers(drill, 'after the repair');
+  await expectMembers(drill, { when: 'after the repair' });
   await workload.stop();
   for (const { name } of nodes)
     await drill.expectNoLostWrites(
@@ -133,5 +143,5 @@ export async function expectRepaired(drill: EtcdDrill, workload: Workload): Prom
   await Promise.all(nodes.map((node) => node.crash()));
   // The next check reports a node that does not start, with the reason.
   await Promise.allSettled(nodes.map((node) => node.start()));
-  await expectMembers(drill, 'after the next start');
+  await expectMembers(drill, { when: 'after the next start', ruleId: 'survives-restart' });
 }

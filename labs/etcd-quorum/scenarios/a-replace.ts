@@ -15,6 +15,7 @@ import {
   startWorkload,
   waitForWrites,
 } from '../checks/cluster.ts';
+import { repairWithoutOutage } from '../checks/replacement.ts';
 
 /** An unfinished repair: what a colleague has done about the lost node, through a healthy one. */
 type Attempt = (drill: EtcdDrill, lost: EtcdServer, healthy: EtcdServer) => Promise<void>;
@@ -35,7 +36,7 @@ async function replace(drill: EtcdDrill, lost: EtcdServer, attempt?: Attempt): P
     await attempt(drill, lost, healthy);
     for (const node of otherNodes(drill, lost)) await read(drill, node, 'any');
   }
-  await drill.repair();
+  await repairWithoutOutage(drill, { losesReplies: drill.seed % 2 === 0 });
   await expectRepaired(drill, workload);
   await expectOnlyReplaced(lost);
 }

@@ -1,0 +1,71 @@
+/**
+ * Part A: watches a repair step by step. An outage is judged by counting the voting members that
+ * run, so the verdict needs no clock.
+ */
+import { EtcdError } from 'faultlab';
+import type { EtcdDrill, EtcdServer } from '../../kit/etcd.ts';
+
+const STOPPING_OPERATIONS = ['stop', 'restart'];
+const MEMBERSHIP_OPERATIONS = ['removeMember', 'addMember', 'promoteMember'];
+
+/**
+ * Describes the outage if no majority runs without the `stopping` nodes. A member can be late to
+ * learn of a change, so one list of members with a running majority is enough.
+ */
+async function describeOutage(
+  drill: EtcdDrill,
+  stopping: readonly EtcdServer[],
+): Promise<string | undefined> {
+  const running: EtcdServer[] = [];
+  for (const node of drill.cluster.nodes) if (await node.isRunning()) running.push(node);
+  let outage: string | undefined;
+  // A node is often stopped because it does not answer, so the others are asked first.
+  const staying = running.filter((node) => !stopping.includes(node));
+  for (const { client } of new Set([...staying, ...running])) {
+    const members = await client.members().catch(() => undefined);
+    if (members === undefined) continue;
+    const voters = members.filter(({ isLearner }) => !isLearner).map(({ peerUrl }) => peerUrl);
+    const left = staying.filter(({ peerUrl }) => voters.includes(peerUrl));
+    if (left.length > voters.length / 2) return undefined;
+    outage = `${left.length} of ${voters.length} voting members ran`;
+  }
+  return outage;
+}
+
+/**
+ * Runs the repair, and checks that it never stops the cluster. With `losesReplies`, the first
+ * change of membership of each kind happens, and its reply is lost.
+ */
+export async function repairWithoutOutage(
+  drill: EtcdDrill,
+  { losesReplies }: { readonly losesReplies: boolean },
+): Promise<void> {
+  const repliesToLose = new Set(losesReplies ? MEMBERSHIP_OPERATIONS : []);
+  const stopping = new Set<EtcdServer>();
+  let firstOutage: string | undefined;
+  const stop = async (node: EtcdServer, perform: () => Promise<unknown>) => {
+    stopping.add(node);
+    const outage = await describeOutage(drill, [...stopping]);
+    if (outage && firstOutage === undefined) {
+      firstOutage = `when ${node.name} was stopped, ${outage}`;
+      drill.note(`the runbook stops ${node.name}, which the majority needs`);
+    }
+    return perform().finally(() => stopping.delete(node));
+  };
+  drill.intercept(async ({ node, op }, perform) => {
+    if (STOPPING_OPERATIONS.includes(op)) return stop(drill.node(node), perform);
+    const answer = await perform();
+    if (!repliesToLose.delete(op)) return answer;
+    drill.note(`${op} is carried out, and its reply is lost`);
+    throw new EtcdError({ code: 'no-answer', message: `${node}: request timed out` });
+  });
+  // An outage comes before any error of the repair, as it may be the cause.
+  await drill.repair().finally(() =>
+    drill.expect(firstOutage === undefined, {
+      ruleId: 'never-stops',
+      rule: 'While a member is replaced, a majority of the voting members runs (handout, The contract)',
+      evidence: firstOutage ?? '',
+      lookAt: 'which members can take a write at that moment, and why did this one have to stop?',
+    }),
+  );
+}
