@@ -21,6 +21,12 @@ export default defineMutants([
     find: WRITE,
     replace: WRITE.replace('QUORUM', 'ALL'),
   }),
+  client('milliseconds', {
+    bug: 'The timestamp of a write is in milliseconds, so it loses against each earlier write of another client.',
+    killedBy: 'A1',
+    find: WRITE,
+    replace: WRITE.replace('INSERT', "INSERT + ' USING TIMESTAMP ' + Date.now()"),
+  }),
   client('falls-back-to-one', {
     bug: 'A read that finds no quorum is repeated at ONE.',
     killedBy: 'A1',

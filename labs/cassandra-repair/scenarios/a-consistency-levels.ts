@@ -81,7 +81,8 @@ async function expectLoaded(
       ruleId: 'stale-read',
       rule: 'A load that answers gives what was last saved (handout, The contract)',
       evidence,
-      lookAt: 'must the replicas that answered the read include one that confirmed the write?',
+      lookAt:
+        'must the replicas that answered the read include one that confirmed the write, and which write has the newest timestamp?',
     },
   );
 }
@@ -182,6 +183,12 @@ const partition: ServerScenario<'cassandra'> = {
     );
     drill.note(`another client saves order 1 as "${third.item}"`);
     await expectLoaded(drill, left, third);
+
+    // Each client has to win against the other, so a timestamp that is too small fails as well as
+    // one that is too large.
+    const fourth = orderOf(1, 'dates');
+    await expectSaved(drill, right, fourth);
+    await expectLoaded(drill, left, fourth);
   },
 };
 
