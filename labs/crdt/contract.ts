@@ -51,8 +51,8 @@ export interface RegisterLike<State> extends Mergeable<State> {
   /** Replaces the values that this replica knows, and no others. */
   write(value: string): void;
   /**
-   * The values that no write has replaced, each once and in any order. There are several after
-   * concurrent writes.
+   * The values that no write has replaced, in any order. There are several after concurrent writes.
+   * If some of these wrote the same value, it is there once, or once for each of them.
    */
   all(): readonly string[];
   /**
@@ -81,6 +81,13 @@ export interface MapLike<State> extends Mergeable<State> {
  * other.
  */
 export const SPREAD_MS = 5000;
+/**
+ * Replaces `SPREAD_MS` and `SYNC_MS` while several nodes are down or cut off, as most calls to
+ * random peers then run into their timeouts.
+ */
+export const DEGRADED_MS = 60_000;
+/** A message, or a copy of it, arrives at most this late. */
+export const LATEST_MESSAGE_MS = 5000;
 /**
  * Messages that one node sends per second, requests and replies, on average over 2 s, among up to
  * 32 nodes.
@@ -111,8 +118,7 @@ export interface GossipLike {
  */
 export type GossipContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Record<never, never>>;
 
-// ── Part C: a collaborative text
-// ───────────────────────────────────────────────────────────────────────────────
+// ── Part C: a collaborative text ─────────────────────────────────────────────────────────────────
 
 /**
  * A text that several people edit at the same time. Each has a replica: `new Text('t4')`.
@@ -120,7 +126,7 @@ export type GossipContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Rec
  * after those that its replica knew.
  *
  * Positions count the characters that this replica shows: 0 is before the first one. A character is
- * what `text[i]` is.
+ * what `text[i]` is, so an emoji is two. No edit is empty, and none splits an emoji.
  */
 export interface TextLike<Operation> {
   value(): string;

@@ -1,7 +1,10 @@
 /** Replicated data: the definition of the lab. */
-import { type Cluster, defineLab } from 'faultlab';
+import { type Cluster, defineLab, type Scenario } from 'faultlab';
 import { recordCalls } from '../kit/calls.ts';
+import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
 import { gossipChecker } from './checks/gossip.ts';
+import { trackHorizons } from './checks/set-knowledge.ts';
 import { sharedSetChecker } from './checks/shared-set.ts';
 import { stateChecker } from './checks/states.ts';
 import { textChecker } from './checks/text.ts';
@@ -13,6 +16,7 @@ import { gossip } from './scenarios/b-gossip.ts';
 import { text } from './scenarios/c-text.ts';
 import { deltas } from './scenarios/d-deltas.ts';
 import { names } from './scenarios/e-names.ts';
+import { hunts } from './scenarios/h-hunts.ts';
 
 const stateMethods = ['do', 'send', 'save', 'load'];
 const sharedSetMethods = ['add', 'remove', 'value'];
@@ -26,6 +30,8 @@ const checkers: Readonly<Record<string, (cluster: Cluster) => unknown>> = {
   s: sharedSetChecker,
 };
 const nodePrefixOf = ({ nodes: [first = ''] }: Cluster) => first.charAt(0);
+const hasKind = (nodes: Scenario['nodes'], kind: string) =>
+  typeof nodes === 'object' && kind in nodes;
 
 export default defineLab({
   slug: 'crdt',
@@ -35,6 +41,7 @@ export default defineLab({
   entry: 'counter.ts',
   program: 'main.ts',
   given: ['contract.ts', 'main.ts'],
+  sealed: ['main.ts'],
   methods: {
     r: stateMethods,
     g: ['publish'],
@@ -53,7 +60,13 @@ export default defineLab({
   // The checker must see all outputs, so it is created before the nodes boot.
   prepare: (cluster) => void checkers[nodePrefixOf(cluster)]?.(cluster),
   diagnose,
-  invariants: ({ id }) => (id.startsWith('B') ? [recordCalls()] : []),
+  invariants: ({ nodes }) => [
+    ...(hasKind(nodes, 'g') ? [recordCalls()] : []),
+    ...(hasKind(nodes, 's') ? [trackHorizons()] : []),
+  ],
+  clauses,
+  envelope,
+  hunts,
   parts: [
     { id: 'A', title: 'Values that merge', scenarios: merging },
     { id: 'B', title: 'Gossip', scenarios: gossip },

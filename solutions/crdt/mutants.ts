@@ -14,26 +14,30 @@ const text = mutantsIn('text.ts');
 const shared = mutantsIn('shared.ts');
 const names = mutantsIn('names.ts');
 
-/**
- * A mutant of the alternative gossip, which holds operations back until their dependencies arrive.
- */
-const waiting = (
-  name: string,
-  { killedBy, bug, find, replace }: Record<'killedBy' | 'bug' | 'find' | 'replace', string>,
-): Mutant => ({
-  name,
-  bug,
-  killedBy,
-  edit: [
-    {
-      file: 'gossip.ts',
-      find: 'export default class',
-      replace:
-        "export { GraphGossip as default } from './alternatives/operation-history/solution.ts';\nexport class",
-    },
-    { file: 'alternatives/operation-history/solution.ts', find, replace },
-  ],
-});
+/** Declares mutants of a class of an alternative solution, which takes the place of `file`. */
+const mutantsOfAlternative =
+  (file: string, alternative: string, className: string) =>
+  (
+    name: string,
+    { killedBy, bug, find, replace }: Record<'killedBy' | 'bug' | 'find' | 'replace', string>,
+  ): Mutant => {
+    const source = `alternatives/${alternative}/solution.ts`;
+    const reexport = `export { ${className} as default } from './${source}';\nexport class`;
+    return {
+      name,
+      bug,
+      killedBy,
+      edit: [
+        { file, find: 'export default class', replace: reexport },
+        { file: source, find, replace },
+      ],
+    };
+  };
+
+const tombstoneSet = mutantsOfAlternative('set.ts', 'tombstones', 'TombstoneSet');
+const graphGossip = mutantsOfAlternative('gossip.ts', 'operation-history', 'GraphGossip');
+const logPushGossip = mutantsOfAlternative('gossip.ts', 'tombstones', 'LogPushGossip');
+const deltaSet = mutantsOfAlternative('shared.ts', 'operation-history', 'DeltaSet');
 
 export default defineMutants([
   // ── Values that merge ───────────────────────────────────────────────────────────────────────
@@ -171,6 +175,36 @@ export default defineMutants([
     find: 'this.life = newIncarnation(replica);',
     replace: 'this.life = replica;\n    void newIncarnation;',
   }),
+  dots('kept-on-both-sides', {
+    bug: 'A merge keeps an element that both sides have, even if each has removed the addition of the other (riak_dt#82).',
+    killedBy: 'A9',
+    common: true,
+    find: 'writes.some((theirs) => isSame(theirs, mine)),',
+    replace: 'writes.some((theirs) => isSame(theirs, mine) || theirs.value === mine.value),',
+  }),
+  set('once-for-each-addition', {
+    bug: 'An element that two replicas have added at the same time is shown twice.',
+    killedBy: 'A9',
+    find: 'return [...new Set(this.#dots.values)];',
+    replace: 'return this.#dots.values;',
+  }),
+  dots('empty-means-removed', {
+    bug: 'A change whose value is the empty string is taken for a removal.',
+    killedBy: 'A10',
+    find: 'if (value !== undefined) this.#writes',
+    replace: 'if (value) this.#writes',
+  }),
+  tombstoneSet('last-hundred-tombstones', {
+    bug: 'Only the last hundred tombstones are kept, so an older state brings its elements back.',
+    killedBy: 'A11',
+    find: 'if (other === element) this.#removed.add(tag);\n',
+    replace: `if (other === element) this.#removed.add(tag);
+    for (const tag of [...this.#removed].slice(0, -100)) {
+      this.#removed.delete(tag);
+      this.#added.delete(tag);
+    }
+`,
+  }),
   // ── Gossip ──────────────────────────────────────────────────────────────────────────────────
   gossip('tells-everybody', {
     bug: 'The publisher sends each operation to all other nodes.',
@@ -191,13 +225,13 @@ export default defineMutants([
     replace: `const news = this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));
     return news.sort((a, b) => a.life.localeCompare(b.life) || a.number - b.number);`,
   }),
-  waiting('does-not-wait', {
+  graphGossip('does-not-wait', {
     bug: 'An operation names those before it, and nobody looks whether they are there.',
     killedBy: 'B2',
     find: 'const isReady = ({ after }: Vertex) => after.every((id) => this.#delivered.has(id));',
     replace: 'const isReady = ({ after }: Vertex) => after.length >= 0;',
   }),
-  waiting('held-back-for-ever', {
+  graphGossip('held-back-for-ever', {
     bug: 'An operation that came too early is held back, and is not looked at again when the missing one arrives (ygo#11).',
     killedBy: 'B2',
     find: 'for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {',
@@ -265,6 +299,45 @@ export default defineMutants([
     killedBy: 'B8',
     find: 'if (reply === undefined) return; // the next round picks a peer again',
     replace: 'if (reply === undefined) return new Promise(() => {});',
+  }),
+  gossip('delivers-its-own-later', {
+    bug: 'A node queues its own operation like one that it has received.',
+    killedBy: 'B1',
+    find: 'this.#merge([{ life: this.#incarnation, number, text }]);',
+    replace: 'setTimeout(() => this.#merge([{ life: this.#incarnation, number, text }]), 0);',
+  }),
+  gossip('fixed-tree', {
+    bug: 'Nodes talk only to their parent in a fixed tree, so one crash splits the group.',
+    killedBy: 'B9',
+    common: true,
+    find: 'peers[Math.floor(Math.random() * peers.length)] as NodeId',
+    replace: `[this.#node.id, ...peers].sort()[
+        Math.max(1, peers.filter((peer) => peer < this.#node.id).length) >> 2
+      ]?.replace(this.#node.id, peers[0] as NodeId) as NodeId`,
+  }),
+  gossip('asks-until-answered', {
+    bug: 'A node repeats its request to the same peer until that one answers, so a cut stops both halves.',
+    killedBy: 'B4',
+    find: 'if (reply === undefined) return; // the next round picks a peer again',
+    replace: 'if (reply === undefined) return this.#reconcile(peer);',
+  }),
+  gossip('last-thousand-operations', {
+    bug: 'Only the last thousand operations are passed on.',
+    killedBy: 'B10',
+    find: 'return this.#log.filter(',
+    replace: 'return this.#log.slice(-1000).filter(',
+  }),
+  logPushGossip('acknowledged-by-the-dead', {
+    bug: 'A late acknowledgement of a life that is over counts for the next one.',
+    killedBy: 'B11',
+    find: '    if (this.#incarnations.size > incarnationCount) return;\n',
+    replace: '    void incarnationCount;\n',
+  }),
+  logPushGossip('says-hello-once', {
+    bug: 'A restarted node announces itself once. If that is lost, nobody sends it anything.',
+    killedBy: 'B11',
+    find: '(this.#peerAcks.get(peer)?.has ?? -1) < this.#log.length',
+    replace: '(this.#peerAcks.get(peer)?.has ?? 0) < this.#log.length',
   }),
   // ── A text ──────────────────────────────────────────────────────────────────────────────────
   text('counts-the-deleted', {
@@ -382,6 +455,47 @@ export class`,
     replace:
       'if (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
   }),
+  text('deletes-by-letter', {
+    bug: 'Others find a deleted character by its letter, so they can hit an earlier one that is equal.',
+    killedBy: 'C1',
+    find: '    this.apply({ deleted });\n    return { deleted };',
+    replace: `    const firstLike = (id: Id) => this.#visible.find(({ text }) => text === this.#byId(id).text);
+    const sent = deleted.map((id) => firstLike(id)?.id ?? id);
+    this.apply({ deleted });
+    return { deleted: sent };`,
+  }),
+  text('counts-code-points', {
+    bug: 'Characters are code points, but positions count UTF-16 units (automerge#658).',
+    killedBy: 'C1',
+    find: "operation.text.split('').entries()",
+    replace: '[...operation.text].entries()',
+  }),
+  text('one-tick-for-a-paste', {
+    bug: 'The clock passes only the first character that somebody else has pasted.',
+    killedBy: 'C7',
+    find: '      this.#insert({ id, text, isDeleted: false }, after);\n',
+    replace: `      const time = this.#time;
+      this.#insert({ id, text, isDeleted: false }, after);
+      if (i > 0 && id.life !== this.#incarnation) this.#time = time;
+`,
+  }),
+  text('ties-by-letter', {
+    bug: 'Characters with the same time are sorted by their letters, which can be equal, too.',
+    killedBy: 'C8',
+    find: 'while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
+    replace: `const keyOf = ({ id, text }: Character) => ({ time: id.time, life: text });
+    while (index < all.length && isLater(keyOf(all[index] as Character), keyOf(character))) index++;`,
+  }),
+  text('sweeps-old-tombstones', {
+    bug: 'When there are more than a hundred tombstones, they are dropped, though a late edit may need one.',
+    killedBy: 'C9',
+    find: 'this.#byId(id).isDeleted = true;\n',
+    replace: `this.#byId(id).isDeleted = true;
+      const visible = this.#visible;
+      if (this.#characters.length > visible.length + 100)
+        this.#characters.splice(0, Number.POSITIVE_INFINITY, ...visible);
+`,
+  }),
   // ── Deltas ──────────────────────────────────────────────────────────────────────────────────
   shared('sends-all', {
     bug: 'Whoever lacks one change gets the whole set.',
@@ -483,6 +597,55 @@ export class`,
       this.#dots.apply(isLost ? { ...change, replaces: [] } : change);
 `,
   }),
+  shared('only-pulls', {
+    bug: 'Replicas only pull, so what a newcomer changes reaches nobody.',
+    killedBy: 'D6',
+    common: true,
+    find: "if ('state' in news || news.changes.length > 0)",
+    replace: "if ('state' in news && 'changes' in news)",
+  }),
+  shared('delta-for-an-earlier-life', {
+    bug: 'A replica applies a delta that was made for its earlier life, and takes all before it for seen (akka#22890).',
+    killedBy: 'D7',
+    find: '(args.life === life ? this.#merge(args.news) : null)',
+    replace: 'this.#merge(args.news)',
+  }),
+  shared('passes-on-its-own-only', {
+    bug: 'A replica sends only its own changes as deltas, so those of a replica that is gone get no further.',
+    killedBy: 'D8',
+    find: '(change) => !hasSeen(seen, change))',
+    replace: '(change) => change.life === this.#dots.life && !hasSeen(seen, change))',
+  }),
+  shared('deltas-across-a-state', {
+    bug: 'A replica keeps its old deltas after it has merged a whole state, and later passes them on with a gap.',
+    killedBy: 'D8',
+    find: '      this.#changes = [];\n',
+    replace: '',
+  }),
+  shared('all-through-one', {
+    bug: 'All replicas talk to the one with the lowest name, and to nobody else.',
+    killedBy: 'D8',
+    find: 'peers[Math.floor(Math.random() * peers.length)] as NodeId',
+    replace: '[...peers].sort()[0] as NodeId',
+  }),
+  deltaSet('newcomer-falls-silent', {
+    bug: 'A newcomer speaks only when it has news, so replicas that have restarted never hear of it.',
+    killedBy: 'D6',
+    find: 'if (last < this.#lastDelta || isHeartbeat)',
+    replace: 'if (last < this.#lastDelta)',
+  }),
+  deltaSet('acknowledgement-skips-a-gap', {
+    bug: 'A restarted replica acknowledges a delta, and the sender concludes that it has all earlier ones.',
+    killedBy: 'D9',
+    find: 'if (known >= last) this',
+    replace: 'this',
+  }),
+  deltaSet('removes-one-addition', {
+    bug: 'A removal undoes one addition of its element, though concurrent ones have left several.',
+    killedBy: 'D10',
+    find: 'about: this.#tagsOf(element), upTo',
+    replace: 'about: this.#tagsOf(element).slice(0, 1), upTo',
+  }),
   // ── Names ───────────────────────────────────────────────────────────────────────────────────
   names('knows-its-own-only', {
     bug: 'A leader refuses only names that it has given out itself.',
@@ -521,5 +684,22 @@ export class`,
       }
       if (mine?.leader === theirs.leader) continue;
 `,
+  }),
+  names('no-hearsay', {
+    bug: 'A state has only the names that its leader has given out itself.',
+    killedBy: 'E4',
+    find: 'return Object.fromEntries(this.#owners);',
+    replace:
+      'return Object.fromEntries([...this.#owners].filter(([, { leader }]) => leader === this.#leader));',
+  }),
+  names('told-once-for-all-names', {
+    bug: 'A leader remembers which accounts it has told, but not of which names.',
+    killedBy: 'E5',
+    find: 'this.#lost = lost;',
+    replace: `const told = new Set<string>();
+    this.#lost = (name, account) => {
+      if (!told.has(account)) lost(name, account);
+      told.add(account);
+    };`,
   }),
 ]);

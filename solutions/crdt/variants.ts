@@ -6,6 +6,22 @@ import type { Variant } from 'faultlab';
 const file = (name: string) => (find: string, replace: string) => ({ file: name, find, replace });
 const gossip = file('gossip.ts');
 const shared = file('shared.ts');
+const text = file('text.ts');
+
+/** Throws at the start of a method, unless the grader has kept a promise of the contract. */
+const demand = (of: string, signature: string, promise: string) =>
+  file(of)(
+    signature,
+    `${signature}\n    if (!(${promise})) throw new Error(${JSON.stringify(promise)});`,
+  );
+
+/** Demands that no two calls of a method have the same `key`. */
+const demandOnce = (of: string, signature: string, key: string) => [
+  demand(of, signature, `!calls.has(${key}) && calls.add(${key})`),
+  file(of)('export default class', 'const calls = new Set<string>();\n\nexport default class'),
+];
+
+const splitsNoEmoji = (at: string) => `!/[\\udc00-\\udfff]/.test(this.value().charAt(${at}))`;
 
 /** The class of another file in place of ours. */
 const classOf = (of: string, name: string, from: string) => [
@@ -66,6 +82,50 @@ const variants: readonly Variant[] = [
     edit: [
       file('names.ts')('mine.leader <= theirs.leader', 'mine.leader >= theirs.leader'),
       file('dots.ts')('b.number - a.number || (a.life', 'a.number - b.number || (a.life'),
+    ],
+  },
+  {
+    name: 'any-plain-data',
+    what: 'The start of the text is named by -Infinity, edits carry bytes, and the text changes an edit after it has applied it.',
+    edit: [
+      text('?.id ?? null;', "?.id ?? { time: -Infinity, life: '' };"),
+      text('after === null ? 0', 'after === null || after.time === -Infinity ? 0'),
+      text('return { deleted };', 'return { deleted, bytes: Uint8Array.of(7) } as Operation;'),
+      text(
+        'this.#byId(id).isDeleted = true;\n',
+        `this.#byId(id).isDeleted = true;
+      if (!('bytes' in operation)) return;
+      if (!(operation.bytes instanceof Uint8Array)) throw new Error('the bytes have changed');
+      Object.assign(operation, { deleted: [] });
+`,
+      ),
+    ],
+  },
+  {
+    name: 'strict',
+    what: 'It throws when the grader breaks a promise of the contract.',
+    edit: [
+      demand('counter.ts', 'add(amount: number): void {', 'Number.isSafeInteger(amount)'),
+      demand('set.ts', 'add(element: string): void {', "typeof element === 'string'"),
+      demand('shared.ts', 'add(element: string): void {', "typeof element === 'string'"),
+      demand('shared.ts', 'remove(element: string): void {', "typeof element === 'string'"),
+      ...demandOnce('gossip.ts', 'publish(text: string): void {', 'text'),
+      ...demandOnce('names.ts', "account: string): 'given' | 'taken' {", "name + ' ' + account"),
+      demand(
+        'text.ts',
+        'insert(at: number, text: string): Operation {',
+        `text !== '' && at >= 0 && at <= this.value().length && ${splitsNoEmoji('at')}`,
+      ),
+      demand(
+        'text.ts',
+        'delete(at: number, count: number): Operation {',
+        `count > 0 && at >= 0 && at + count <= this.value().length && ${splitsNoEmoji('at')} && ${splitsNoEmoji('at + count')}`,
+      ),
+      demand(
+        'text.ts',
+        '#insert(character: Character, after: Id | null): void {',
+        '!this.#byId(character.id) && (after === null || this.#byId(after))',
+      ),
     ],
   },
 ];

@@ -6,7 +6,8 @@
 import { type Actions, type NodeId, randomName } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { SPREAD_MS } from '../contract.ts';
+import { DEGRADED_MS, SPREAD_MS } from '../contract.ts';
+import { describeGroup, runningNodes } from './groups.ts';
 import type { CrdtCluster } from './types.ts';
 
 interface Publication {
@@ -39,15 +40,16 @@ export class GossipChecker {
   }
 
   /** Publishes an operation and returns its name, or undefined if the node is down or paused. */
-  publish(node: NodeId): string | undefined {
+  publish(node: NodeId, suffix = ''): string | undefined {
     const cluster = this.#cluster;
     if (!cluster.isUp(node) || cluster.isPaused(node)) return undefined;
-    const operation = randomName(cluster, `operation${this.#published.size + 1}`);
+    const operation = randomName(cluster, `operation${this.#published.size + 1}`) + suffix;
     const dependencies = this.#deliveredSincePublish.get(node) ?? [];
     this.#published.set(operation, { node, atMs: cluster.nowMs, dependencies });
     this.#deliveredSincePublish.set(node, []);
     cluster.invoke(node, 'publish', operation);
-    cluster.expect(this.hasDelivered(node, operation), {
+    // A node that crashes at a send inside `publish` has not returned.
+    cluster.expect(this.hasDelivered(node, operation) || !cluster.isUp(node), {
       kind: 'contract',
       ruleId: 'not-here',
       rule: 'A node delivers its own operation before publish returns (contract, GossipLike.publish)',
@@ -66,33 +68,35 @@ export class GossipChecker {
   }
 
   #deliver(node: NodeId, operation: string): void {
-    const delivered = this.#delivered.get(node) as Set<string>;
+    const delivered = this.#delivered.get(node) ?? new Set();
     const published = this.#published.get(operation);
-    const summary = `${node} delivers ${operation} at ${formatSeconds(this.#cluster.nowMs)}`;
+    const summary = () => `${node} delivers ${operation} at ${formatSeconds(this.#cluster.nowMs)}`;
     if (published === undefined) {
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'invented',
         rule: 'Only what was published is delivered (contract, GossipLike)',
-        evidence: `${summary}; nobody has published that`,
+        evidence: `${summary()}; nobody has published that`,
         lookAt: 'which text does this node pass to deliver?',
       });
     }
-    const publishedText = `${published.node} published it at ${formatSeconds(published.atMs)}`;
-    this.#cluster.expect(!delivered.has(operation), {
-      kind: 'safety',
-      ruleId: 'twice',
-      rule: 'A node delivers each operation once in its life (contract, GossipLike)',
-      evidence: `${summary}, for the second time; ${publishedText}`,
-      lookAt: 'how does a node tell an old operation from a new one, however late a copy comes?',
-    });
+    const publishedText = () =>
+      `${published.node} published it at ${formatSeconds(published.atMs)}`;
+    if (delivered.has(operation))
+      this.#cluster.fail({
+        kind: 'safety',
+        ruleId: 'twice',
+        rule: 'A node delivers each operation once in its life (contract, GossipLike)',
+        evidence: `${summary()}, for the second time; ${publishedText()}`,
+        lookAt: 'how does a node tell an old operation from a new one, however late a copy comes?',
+      });
     const missing = published.dependencies.find((earlier) => !delivered.has(earlier));
     if (missing !== undefined)
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'too-early',
         rule: 'An operation is delivered after all that its publisher had delivered (contract, GossipLike)',
-        evidence: `${summary}, without ${missing}; ${publishedText}, after ${missing}`,
+        evidence: `${summary()}, without ${missing}; ${publishedText()}, after ${missing}`,
         lookAt: 'what does a node know of the operations that a new one depends on?',
         about: { nodes: [node, published.node], keys: [operation, missing] },
       });
@@ -101,26 +105,58 @@ export class GossipChecker {
   }
 
   /** Every operation that any running node has must reach all running nodes in time. */
-  expectAllDelivered(withinMs = SPREAD_MS): void {
-    const cluster = this.#cluster;
-    const running = cluster.nodes.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
-    const deliveredBy = (node: NodeId) => this.#delivered.get(node) as ReadonlySet<string>;
-    const all = new Set(running.flatMap((node) => [...deliveredBy(node)]));
-    const fromMs = cluster.nowMs;
-    cluster.sometimes('something was published', all.size > 0);
-    const isFullyDelivered = () => running.every((node) => deliveredBy(node).size >= all.size);
-    if (cluster.runUntil(isFullyDelivered, withinMs)) return;
-    const laggards = running.filter((node) => deliveredBy(node).size < all.size);
-    const [node = ''] = laggards;
-    const missing = [...all].find((operation) => !this.hasDelivered(node, operation)) ?? '';
-    const { node: publisher, atMs } = this.#published.get(missing) as Publication;
-    cluster.fail({
-      kind: 'liveness',
+  expectAllDelivered(): void {
+    const failure = this.#awaitSpread(runningNodes(this.#cluster), SPREAD_MS);
+    if (failure === undefined) return;
+    this.#cluster.fail({
       ruleId: 'not-spread',
       rule: `Within ${SPREAD_MS / 1000} s all nodes have what any of them has (contract, SPREAD_MS)`,
-      evidence: `${node} has ${deliveredBy(node).size} of ${all.size} operations at ${formatSeconds(cluster.nowMs)}, and all could be reached since ${formatSeconds(fromMs)}; it lacks ${missing}, which ${publisher} published at ${formatSeconds(atMs)} and ${this.deliveryCountOf(missing)} of ${running.length} nodes have${cluster.describeSilence(node)}`,
-      picture: recentCallsOf(cluster, node),
+      ...failure,
     });
+  }
+
+  /** After the faults, old operations must spread, and then a new one of each node. */
+  expectRecovery(): void {
+    this.expectAllDelivered();
+    for (const node of this.#cluster.nodes) this.publish(node);
+    this.expectAllDelivered();
+  }
+
+  /** Nodes that reach each other must exchange all, however many others are out of reach. */
+  expectDeliveredAmong(group: readonly NodeId[]): void {
+    const failure = this.#awaitSpread(group, DEGRADED_MS);
+    if (failure === undefined) return;
+    this.#cluster.fail({
+      ruleId: 'gossip-stalled',
+      rule: `Nodes that reach each other have the same operations within ${DEGRADED_MS / 1000} s, even without the others (contract, DEGRADED_MS)`,
+      lookAt: 'on which other node do these depend?',
+      ...failure,
+    });
+  }
+
+  /** Runs until each node of the group has what any has now. Otherwise it describes what is missing. */
+  #awaitSpread(group: readonly NodeId[], withinMs: number) {
+    const cluster = this.#cluster;
+    const fromMs = cluster.nowMs;
+    const all = [...new Set(group.flatMap((node) => [...(this.#delivered.get(node) ?? [])]))];
+    const owed = group.flatMap((node) => all.map((operation) => ({ node, operation }))).reverse();
+    const isFullyDelivered = () => {
+      for (let next = owed.at(-1); next !== undefined; next = owed.at(-1)) {
+        if (!this.hasDelivered(next.node, next.operation)) return false;
+        owed.pop();
+      }
+      return true;
+    };
+    if (cluster.runUntil(isFullyDelivered, withinMs)) return undefined;
+    const { node = '', operation = '' } = owed.at(-1) ?? {};
+    const { node: publisher, atMs = 0 } = this.#published.get(operation) ?? {};
+    const count = all.filter((each) => this.hasDelivered(node, each)).length;
+    const holders = group.filter((each) => this.hasDelivered(each, operation));
+    return {
+      kind: 'liveness',
+      evidence: `${node} has ${count} of ${all.length} operations at ${formatSeconds(cluster.nowMs)}, and ${describeGroup(cluster, group)} could reach each other since ${formatSeconds(fromMs)}; it lacks ${operation}, which ${publisher} published at ${formatSeconds(atMs)} and ${holders.length} of ${group.length} nodes have${cluster.describeSilence(node)}`,
+      picture: recentCallsOf(cluster, node),
+    } as const;
   }
 }
 

@@ -83,7 +83,7 @@ export class OwnershipChecker {
     { node, args, atMs }: RecordedOperation,
     owners: Readonly<Record<string, string>>,
   ): void {
-    const [name, account] = args.map(String) as [string, string];
+    const [name = '', account = ''] = args.map(String);
     const owner = owners[name];
     const notifier = this.#notified.get(`${name} ${account}`);
     const ownerText = `at ${formatSeconds(this.#cluster.nowMs)} ${node} shows that ${owner} owns ${name}`;

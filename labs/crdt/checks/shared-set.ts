@@ -1,178 +1,228 @@
 /**
- * Part D: checks a set whose replicas use their own protocol. The grader cannot see what each
- * replica knows, so it checks only what is certain: the replicas converge, and an element is
- * present or absent according to its last change, if that change was not concurrent with another.
+ * Part D: changes a set whose replicas use their own protocol, and checks that they converge. Each
+ * value that is read is compared with what its replica knows.
  */
 
-import { type Actions, type NodeId, randomName, setAnomalies } from 'faultlab';
+import type { Actions, NodeId } from 'faultlab';
 import { healAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { SYNC_MS } from '../contract.ts';
+import { DEGRADED_MS, SYNC_MS } from '../contract.ts';
+import { formatWord } from '../feedback/format.ts';
+import { describeGroup, runningNodes } from './groups.ts';
+import { type Anomaly, horizonsOf, SetKnowledge } from './set-knowledge.ts';
+import { spell } from './steps.ts';
 import type { CrdtCluster } from './types.ts';
 
-type Kind = 'add' | 'remove';
-
-interface Change {
-  readonly client: NodeId;
-  readonly input: { readonly kind: Kind; readonly element: string };
-  outcome: 'ok' | 'unknown';
-  readonly callAt: number;
-  /** When the replicas next converged. Changes before then may be concurrent with this one. */
-  returnAt: number;
-}
+export type ChangeKind = 'add' | 'remove';
 
 /** How often the replicas are compared. */
 const SAMPLE_MS = 100;
 
 export class SharedSetChecker {
   readonly #cluster: CrdtCluster;
-  readonly #history: Change[] = [];
+  readonly #knowledge: SetKnowledge;
+  readonly #lastChanges = new Map<string, { node: NodeId; kind: ChangeKind; atMs: number }>();
+  #freshCount = 0;
 
   constructor(cluster: CrdtCluster) {
     this.#cluster = cluster;
+    this.#knowledge = new SetKnowledge(horizonsOf(cluster));
+    cluster.onBoot((node) => this.#knowledge.onBoot(node));
   }
 
-  applyChange(node: NodeId, kind: Kind, element: string): void {
+  /** Adds or removes elements on one replica, where that must take effect at once. */
+  change(node: NodeId, kind: ChangeKind, ...elements: readonly string[]): void {
     const cluster = this.#cluster;
-    if (!cluster.isUp(node)) return;
-    const input = { kind, element };
-    const change: Change = {
-      client: node,
-      input,
-      outcome: 'ok',
-      callAt: cluster.nowMs,
-      returnAt: Number.POSITIVE_INFINITY,
-    };
-    this.#history.push(change);
-    cluster.invoke(node, kind, element);
+    const atMs = cluster.nowMs;
+    const before = this.elementsOf(node);
+    for (const element of elements) {
+      if (!cluster.isUp(node)) return;
+      this.#lastChanges.set(element, { node, kind, atMs });
+      if (kind === 'add') this.#knowledge.onAdd(node, element, atMs);
+      // If a replica does not show an element, it knows no addition that is left to undo.
+      else if (before.has(element)) this.#knowledge.onRemove(node, element, atMs);
+      cluster.invoke(node, kind, element);
+    }
+    const after = this.elementsOf(node);
+    const kept = kind === 'remove' ? elements.find((element) => after.has(element)) : undefined;
+    if (kept !== undefined) this.#failBack(node, kept, 'it has just removed it');
   }
 
-  /** Crashes a replica. Its changes since the last convergence may be lost. */
-  crash(node: NodeId): void {
-    this.#cluster.crash(node);
-    for (const change of this.#history)
-      if (change.client === node && change.returnAt === Number.POSITIVE_INFINITY)
-        change.outcome = 'unknown';
+  /** Each replica of the group removes one of its elements, and adds a new one. */
+  changeOnEach(group: readonly NodeId[]): void {
+    for (const node of group) {
+      const shown = [...this.elementsOf(node)].sort();
+      if (shown.length > 0) this.change(node, 'remove', this.#cluster.draw.pick(shown));
+      this.change(node, 'add', this.freshElement());
+    }
   }
 
-  elementsOf(node: NodeId): string[] {
-    const value = this.#cluster.invoke(node, 'value');
-    if (!Array.isArray(value) || new Set(value).size < value.length) {
-      return this.#cluster.fail({
+  /** Makes `count` changes. The first ones leave a trace; the others cancel out, to keep the set small. */
+  churn(node: NodeId, count: number): void {
+    if (count % 2 === 0)
+      this.change(node, 'remove', ...[...this.elementsOf(node)].sort().slice(0, 1));
+    const added = Array.from({ length: Math.ceil(count / 2) }, () => this.freshElement());
+    this.change(node, 'add', ...added);
+    this.change(node, 'remove', ...added.slice(1));
+  }
+
+  /** An element that was never added. A replica that shows it knows exactly this addition. */
+  freshElement(): string {
+    return spell(this.#cluster, `fresh${++this.#freshCount}`);
+  }
+
+  /** Reads and checks the elements of a replica. One that is down has none. */
+  elementsOf(node: NodeId): ReadonlySet<string> {
+    const value: unknown = this.#cluster.invoke(node, 'value');
+    if (!this.#cluster.isUp(node)) return new Set();
+    const elements = new Set(Array.isArray(value) ? value.filter(isString) : []);
+    if (!Array.isArray(value) || elements.size < value.length)
+      this.#cluster.fail({
         kind: 'contract',
         ruleId: 'no-value',
-        rule: 'A set shows each element once (contract, SetLike.value)',
+        rule: 'A set shows an array of its elements, each once (contract, SetLike.value)',
         evidence: `${node} shows ${JSON.stringify(value)?.slice(0, 100)} at ${formatSeconds(this.#cluster.nowMs)}`,
         lookAt: 'what does value return here, and is anything in it twice?',
       });
-    }
-    return value.map(String).sort();
-  }
-
-  /** All running replicas must converge in time, and to the right elements. */
-  expectConvergence(withinMs = SYNC_MS): readonly string[] {
-    const cluster = this.#cluster;
-    const fromMs = cluster.nowMs;
-    const running = cluster.nodes.filter((node) => cluster.isUp(node));
-    const distinctValues = () => new Set(running.map((node) => this.elementsOf(node).join(' ')));
-    let isConverged = false;
-    while (!isConverged && cluster.nowMs - fromMs < withinMs) {
-      cluster.run(SAMPLE_MS);
-      isConverged = distinctValues().size === 1;
-    }
-    if (!isConverged) this.#failDiverged(running, fromMs);
-    const elements = this.elementsOf(running[0] as NodeId);
-    for (const change of this.#history) change.returnAt = Math.min(change.returnAt, cluster.nowMs);
-    cluster.run(1); // The next change must begin strictly after this convergence.
-    this.#expectNoAnomalies(elements);
+    const anomaly = this.#knowledge.observe(node, elements);
+    if (anomaly !== undefined) this.#failAnomaly(node, anomaly);
     return elements;
   }
 
-  #failDiverged(running: readonly NodeId[], fromMs: number): never {
-    const sets = running.map((node) => ({ node, elements: new Set(this.elementsOf(node)) }));
-    const all = new Set(sets.flatMap(({ elements }) => [...elements]));
-    const isOnAllReplicas = (element: string) =>
-      sets.every(({ elements }) => elements.has(element));
-    const disputed = [...all].find((element) => !isOnAllReplicas(element)) ?? '';
-    const nodeWith = sets.find(({ elements }) => elements.has(disputed))?.node ?? '';
-    const nodeWithout = sets.find(({ elements }) => !elements.has(disputed))?.node ?? '';
-    return this.#cluster.fail({
-      kind: 'liveness',
-      ruleId: 'sets-differ',
-      rule: `Replicas show the same elements within ${SYNC_MS / 1000} s (contract, SYNC_MS)`,
-      evidence: `nothing has changed and nothing was cut since ${formatSeconds(fromMs)}, and at ${formatSeconds(this.#cluster.nowMs)} ${nodeWith} has ${disputed} and ${nodeWithout} lacks it; ${this.#describeLastChange(disputed)}${this.#cluster.describeSilence(nodeWith, nodeWithout)}`,
-      lookAt: 'what did the message look like that should have told one of them?',
-      about: { nodes: [nodeWith, nodeWithout], keys: [disputed] },
-    });
-  }
-
-  #describeLastChange(element: string): string {
-    const last = this.#history.findLast(({ input }) => input.element === element);
-    if (last === undefined) return 'nobody has ever added it';
-    return `${last.client} ${last.input.kind === 'add' ? 'added' : 'removed'} it at ${formatSeconds(last.callAt)}, which was its last change`;
-  }
-
-  #expectNoAnomalies(elements: readonly string[]): void {
-    const { lost, resurrected } = setAnomalies(this.#history, new Set(elements));
-    const [lostElement] = lost;
-    const [resurrectedElement] = resurrected;
-    const all = `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, `;
-    this.#cluster.expect(lostElement === undefined, {
-      kind: 'safety',
-      ruleId: 'element-lost',
-      rule: 'An element stays until somebody removes it who knows of it (contract, SetLike)',
-      evidence: `${all}without ${lostElement}; ${this.#describeLastChange(String(lostElement))}`,
-      lookAt: 'a replica lacks an element: has it removed it, or never heard of it?',
-    });
-    this.#cluster.expect(resurrectedElement === undefined, {
-      kind: 'safety',
-      ruleId: 'element-back',
-      rule: 'A removed element does not come back by itself (contract, SetLike)',
-      evidence: `${all}with ${resurrectedElement}; ${this.#describeLastChange(String(resurrectedElement))}`,
-      lookAt: 'who still had it, and how could the others tell that it was old?',
-    });
+  /** Runs until all running replicas show the same elements, which must be within `SYNC_MS`. */
+  expectConvergence(): void {
+    this.#expectSync({ group: runningNodes(this.#cluster), sinceMs: this.#cluster.nowMs });
   }
 
   /**
-   * Checks that none of these elements is present. A scenario calls this when it knows the
-   * outcome of concurrent changes, which the history alone leaves open.
+   * Like `expectConvergence`, but runs for all of `SYNC_MS`. Then the replicas also know the
+   * changes that do not show, such as the addition of an element that was there.
    */
-  expectNone(elements: readonly string[], reason: string): void {
-    const node = this.#cluster.nodes[0] as NodeId;
-    const resurrectedElement = this.elementsOf(node).find((element) => elements.includes(element));
-    this.#cluster.expect(resurrectedElement === undefined, {
-      kind: 'safety',
-      ruleId: 'element-back',
-      rule: 'A removed element does not come back by itself (contract, SetLike)',
-      evidence: `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, with ${resurrectedElement}; ${reason}`,
-      lookAt: 'who still had it, and how could the others tell that it was old?',
+  expectFullSync(): void {
+    const period = { group: runningNodes(this.#cluster), sinceMs: this.#cluster.nowMs };
+    this.#expectSync(period);
+    this.#cluster.run(Math.max(0, period.sinceMs + SYNC_MS - SAMPLE_MS - this.#cluster.nowMs));
+    this.#expectSync(period);
+    this.#knowledge.onContact(period.group);
+    for (const node of period.group) this.elementsOf(node);
+  }
+
+  /** After the faults, old changes must spread, and then new ones of each replica. */
+  expectRecovery(): void {
+    this.expectFullSync();
+    // The second round has something to remove, even if the set was empty.
+    for (let round = 0; round < 2; round++) {
+      this.changeOnEach(this.#cluster.nodes);
+      this.expectConvergence();
+    }
+  }
+
+  /** Replicas that reach each other must converge, however many others are out of reach. */
+  expectConvergenceAmong(group: readonly NodeId[]): void {
+    const sinceMs = this.#cluster.nowMs;
+    if (this.#converges(group, sinceMs + DEGRADED_MS)) return;
+    this.#cluster.fail({
+      ruleId: 'sets-stalled',
+      rule: `Replicas that reach each other agree within ${DEGRADED_MS / 1000} s, even without the others (contract, DEGRADED_MS)`,
+      lookAt: 'on which other replica do these two depend?',
+      ...this.#divergenceOf({ group, sinceMs }),
     });
   }
 
-  expectHas(element: string, reason: string): void {
-    const node = this.#cluster.nodes[0] as NodeId;
-    this.#cluster.expect(this.elementsOf(node).includes(element), {
+  #expectSync(period: Period): void {
+    if (this.#converges(period.group, period.sinceMs + SYNC_MS)) return;
+    this.#cluster.fail({
+      ruleId: 'sets-differ',
+      rule: `Replicas show the same elements within ${SYNC_MS / 1000} s (contract, SYNC_MS)`,
+      lookAt: 'what did the message look like that should have told one of them?',
+      ...this.#divergenceOf(period),
+    });
+  }
+
+  #converges(group: readonly NodeId[], deadlineMs: number): boolean {
+    do {
+      this.#cluster.run(SAMPLE_MS);
+      if (this.#disputeIn(group) === undefined) return true;
+    } while (this.#cluster.nowMs + 1 < deadlineMs);
+    return false;
+  }
+
+  /** An element that one replica of the group has, and another one lacks. */
+  #disputeIn(group: readonly NodeId[]) {
+    const sets = group.map((node) => ({ node, elements: this.elementsOf(node) }));
+    for (const { node: holder, elements } of sets)
+      for (const element of elements) {
+        const lacking = sets.find((set) => !set.elements.has(element));
+        if (lacking !== undefined) return { element, holder, other: lacking.node };
+      }
+    return undefined;
+  }
+
+  #divergenceOf({ group, sinceMs }: Period) {
+    const cluster = this.#cluster;
+    const { element = '', holder = '', other = '' } = this.#disputeIn(group) ?? {};
+    const last = this.#lastChanges.get(element);
+    const lastChange = `${last?.node} ${last?.kind === 'add' ? 'added' : 'removed'} it at ${formatSeconds(last?.atMs ?? 0)}`;
+    return {
+      kind: 'liveness',
+      evidence: `since ${formatSeconds(sinceMs)} nothing has changed and ${describeGroup(cluster, group)} could reach each other, and at ${formatSeconds(cluster.nowMs)} ${holder} has ${formatWord(element)} and ${other} lacks it; ${lastChange}, which was its last change${cluster.describeSilence(holder, other)}`,
+      about: { nodes: [holder, other], keys: [element] },
+    } as const;
+  }
+
+  #failAnomaly(node: NodeId, { kind, element, addition }: Anomaly): never {
+    if (addition === undefined)
+      return this.#failBack(node, element, 'no addition of it can have reached this replica');
+    const { removal } = addition;
+    const added = `${addition.node} added it at ${formatSeconds(addition.atMs)}`;
+    if (kind === 'back')
+      return this.#failBack(
+        node,
+        element,
+        `${added}, ${removal?.node} removed it at ${formatSeconds(removal?.atMs ?? 0)}, and ${node} has known that it is gone`,
+      );
+    return this.#cluster.fail({
       kind: 'safety',
       ruleId: 'element-lost',
       rule: 'An element stays until somebody removes it who knows of it (contract, SetLike)',
-      evidence: `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, without ${element}; ${reason}`,
+      evidence: `${node} lacks ${formatWord(element)} at ${formatSeconds(this.#cluster.nowMs)}; it has known that ${added}, and no removal can have known of that`,
       lookAt: 'a replica lacks an element: has it removed it, or never heard of it?',
+      about: { nodes: [node], keys: [element], sinceMs: addition.atMs },
+    });
+  }
+
+  #failBack(node: NodeId, element: string, reason: string): never {
+    return this.#cluster.fail({
+      kind: 'safety',
+      ruleId: 'element-back',
+      rule: 'A removed element is gone, and does not come back by itself (contract, SetLike)',
+      evidence: `${node} shows ${formatWord(element)} at ${formatSeconds(this.#cluster.nowMs)}; ${reason}`,
+      lookAt: 'which additions did the removal undo, and who still had one of them?',
+      about: { nodes: [node], keys: [element] },
     });
   }
 }
 
+/** The replicas of `group` have been able to reach each other since `sinceMs`. */
+interface Period {
+  readonly group: readonly NodeId[];
+  readonly sinceMs: number;
+}
+
+const isString = (value: unknown): value is string => typeof value === 'string';
+
 export const sharedSetChecker = (cluster: CrdtCluster): SharedSetChecker =>
-  cluster.state('sharing', () => new SharedSetChecker(cluster));
+  cluster.state('shared set', () => new SharedSetChecker(cluster));
 
 /** The actions of random plans. */
 export const actions = {
-  change(cluster, { node, kind, element }: { node: NodeId; kind: Kind; element: string }) {
-    sharedSetChecker(cluster).applyChange(node, kind, randomName(cluster, element));
+  change(cluster, { node, kind, element }: { node: NodeId; kind: ChangeKind; element: string }) {
+    sharedSetChecker(cluster).change(node, kind, spell(cluster, element));
   },
-  fail: (cluster, { node }: { node: NodeId }) => sharedSetChecker(cluster).crash(node),
+  fail: (cluster, { node }: { node: NodeId }) => cluster.crash(node),
   /** Ends all faults, and waits for convergence. */
   agree(cluster) {
     healAll(cluster);
-    sharedSetChecker(cluster).expectConvergence();
+    sharedSetChecker(cluster).expectFullSync();
   },
 } satisfies Actions;

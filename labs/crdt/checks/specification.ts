@@ -5,7 +5,7 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { TypeName } from '../contract.ts';
-import { describeOperation, formatValue } from '../feedback/format.ts';
+import { describeOperation, formatValue, formatWord } from '../feedback/format.ts';
 
 /** An operation, with the ids of the operations that its replica knew: its causal past. */
 export interface RecordedOperation {
@@ -17,7 +17,11 @@ export interface RecordedOperation {
   readonly args: readonly (string | number)[];
   readonly answer: unknown;
   readonly known: ReadonlySet<number>;
+  /** The ids of the writes that were live on its replica, and that it replaces or removes. */
+  readonly replaced: readonly number[];
 }
+
+type Call = Pick<RecordedOperation, 'type' | 'method' | 'args'>;
 
 /** The value of a replica at one moment, with the operations that it knows. */
 export interface Observation {
@@ -31,20 +35,25 @@ const WRITE_METHODS = new Set(['add', 'write', 'set']);
 const REPLACING_METHODS = new Set(['remove', 'clear', 'write', 'set', 'delete']);
 
 /** The key that an operation affects. A register is treated as a map with one key. */
-const keyOf = ({ type, args: [first] }: RecordedOperation) =>
-  type === 'register' ? '' : String(first);
+const keyOf = ({ type, args: [first] }: Call) => (type === 'register' ? '' : String(first));
 const writtenValueOf = ({ args }: RecordedOperation) => String(args.at(-1));
 
-const replaces = (later: RecordedOperation, write: RecordedOperation) =>
-  REPLACING_METHODS.has(later.method) &&
-  later.known.has(write.id) &&
-  (later.method === 'clear' || keyOf(later) === keyOf(write));
+/** Whether a call replaces or removes a write, provided that its replica knows the write. */
+const affects = (call: Call, write: Call) =>
+  REPLACING_METHODS.has(call.method) && (call.method === 'clear' || keyOf(call) === keyOf(write));
 
 /** The writes that no causally later operation has replaced or removed. */
-const liveWrites = (known: readonly RecordedOperation[]): RecordedOperation[] =>
-  known.filter(
-    (write) => WRITE_METHODS.has(write.method) && !known.some((later) => replaces(later, write)),
-  );
+function liveWrites(known: readonly RecordedOperation[]): RecordedOperation[] {
+  const replaced = new Set<number>();
+  for (const operation of known) for (const id of operation.replaced) replaced.add(id);
+  return known.filter(({ id, method }) => WRITE_METHODS.has(method) && !replaced.has(id));
+}
+
+/** The ids of the writes that a call replaces or removes on a replica that knows `known`. */
+export const writesReplacedBy = (call: Call, known: readonly RecordedOperation[]): number[] =>
+  liveWrites(known)
+    .filter((write) => affects(call, write))
+    .map(({ id }) => id);
 
 /** Fails the run if a replica's value differs from the specified one. */
 export function expectSpecifiedValue(cluster: Cluster, observation: Observation): void {
@@ -54,20 +63,14 @@ export function expectSpecifiedValue(cluster: Cluster, observation: Observation)
 
 function expectEntries(cluster: Cluster, observation: Observation): void {
   const entries = entriesOf(observation);
-  const texts = entries?.map(String);
-  if (entries === undefined || new Set(texts).size < entries.length) {
-    cluster.fail({
-      kind: 'contract',
-      ruleId: 'no-value',
-      rule: 'What a replica shows is what the contract says of its type (contract, Part A)',
-      evidence: `${observation.node} shows ${formatValue(observation.type, observation.shownValue)} as its ${observation.type} at ${formatSeconds(cluster.nowMs)}`,
-      lookAt: 'what does value return here, and is anything in it twice?',
-    });
-  }
+  if (entries === undefined) failMalformed(cluster, observation);
   const live = liveWrites(observation.known);
   for (const [key, value] of entries) {
-    const isLive = live.some((write) => keyOf(write) === key && writtenValueOf(write) === value);
-    if (!isLive) failResurrected(cluster, observation, key, value);
+    const writes = live.filter((write) => keyOf(write) === key && writtenValueOf(write) === value);
+    if (writes.length === 0) failResurrected(cluster, observation, key, value);
+    const copies = entries.filter((entry) => entry[0] === key && entry[1] === value);
+    if (copies.length > (observation.type === 'register' ? writes.length : 1))
+      failMalformed(cluster, observation);
   }
   // A map needs to show only one value for each key.
   const isShown = (write: RecordedOperation) =>
@@ -107,6 +110,16 @@ function entriesOf({ type, shownValue }: Observation): (readonly [string, string
   return all.map((value) => (type === 'set' ? [value, value] : ['', value]));
 }
 
+function failMalformed(cluster: Cluster, { node, type, shownValue }: Observation): never {
+  return cluster.fail({
+    kind: 'contract',
+    ruleId: 'no-value',
+    rule: 'What a replica shows is what the contract says of its type (contract, Part A)',
+    evidence: `${node} shows ${formatValue(type, shownValue)} as its ${type} at ${formatSeconds(cluster.nowMs)}`,
+    lookAt: 'what does value return here, and is anything in it twice?',
+  });
+}
+
 function failResurrected(
   cluster: Cluster,
   observation: Observation,
@@ -120,10 +133,10 @@ function failResurrected(
       keyOf(operation) === key &&
       writtenValueOf(operation) === value,
   );
-  const later = known.findLast((operation) => writes.some((write) => replaces(operation, write)));
+  const later = known.findLast(({ replaced }) => writes.some(({ id }) => replaced.includes(id)));
   const reason = later
-    ? `${later.node} ${describeOperation(later)} at ${formatSeconds(later.atMs)}, knowing of ${value}`
-    : `nothing that ${node} knows has written ${value}`;
+    ? `${later.node} ${describeOperation(later)} at ${formatSeconds(later.atMs)}, knowing of ${formatWord(value)}`
+    : `nothing that ${node} knows has written ${formatWord(value)}`;
   return cluster.fail({
     kind: 'safety',
     ruleId: 'back',
@@ -142,11 +155,10 @@ function failLostWrite(
   const { node, type, known, shownValue } = observation;
   const concurrent = known.findLast(
     (operation) =>
-      REPLACING_METHODS.has(operation.method) &&
+      affects(operation, write) &&
       !operation.known.has(write.id) &&
       !write.known.has(operation.id) &&
-      operation.id !== write.id &&
-      (operation.method === 'clear' || keyOf(operation) === keyOf(write)),
+      operation.id !== write.id,
   );
   const concurrentText = concurrent
     ? `${concurrent.node} ${describeOperation(concurrent)} at ${formatSeconds(concurrent.atMs)}, without knowing of that`
@@ -181,7 +193,8 @@ export function expectRegisterValue(
 ): void {
   if (type !== 'register') return;
   const { value, all } = shownValue as { value: unknown; all: readonly unknown[] };
-  cluster.expect(all.length === 0 ? value === null : all.includes(value), {
+  if (all.length === 0 ? value === null : all.includes(value)) return;
+  cluster.fail({
     kind: 'safety',
     ruleId: 'no-value',
     rule: 'The value of a register is one of those that stand (contract, RegisterLike.value)',

@@ -4,7 +4,7 @@
  * operation and each merge.
  */
 
-import { type Actions, type NodeId, randomName } from 'faultlab';
+import type { Actions, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Reports, TypeName } from '../contract.ts';
 import { formatValue } from '../feedback/format.ts';
@@ -15,18 +15,20 @@ import {
   expectSpecifiedValue,
   type Observation,
   type RecordedOperation,
+  writesReplacedBy,
 } from './specification.ts';
+import { restartEmpty, spell } from './steps.ts';
 import type { CrdtCluster } from './types.ts';
 
 /** On a fault-free network, every message arrives within this time. */
 const ARRIVAL_MS = 25;
 const STEP_GAP_MS = 10;
 
-type Argument = string | number;
+export type Argument = string | number;
 
 export class StateChecker {
   readonly #cluster: CrdtCluster;
-  readonly #owners: OwnershipChecker;
+  #owners: OwnershipChecker;
   readonly #operations = new Map<number, RecordedOperation>();
   /** The ids of the operations that each replica knows, keyed by replica and type. */
   readonly #known = new Map<string, readonly number[]>();
@@ -86,6 +88,27 @@ export class StateChecker {
     this.#cluster.sometimes('all replicas know the same operations', known.size === 1);
   }
 
+  /** Begins an independent history: all replicas restart empty, and no operation was ever made. */
+  startOver(): void {
+    if (this.#operations.size === 0) return;
+    restartEmpty(this.#cluster);
+    this.#owners = new OwnershipChecker(this.#cluster);
+    this.#operations.clear();
+    this.#choices.clear();
+    this.#saved.clear();
+  }
+
+  /** Sets all wall clocks forward to the latest one, so that timestamps can be equal. */
+  alignClocks(): void {
+    const cluster = this.#cluster;
+    const clocks = cluster.nodes.flatMap((node) => {
+      const ms = cluster.invoke(node, 'wallClockMs');
+      return ms === undefined ? [] : [{ node, ms }];
+    });
+    const latestMs = Math.max(...clocks.map(({ ms }) => ms));
+    for (const { node, ms } of clocks) if (ms < latestMs) cluster.jumpClock(node, latestMs - ms);
+  }
+
   save(type: TypeName, node: NodeId): void {
     const snapshot = this.#cluster.invoke(node, 'save', type);
     if (snapshot !== undefined) this.#saved.set(`${node} ${type}`, snapshot);
@@ -115,10 +138,15 @@ export class StateChecker {
       args,
       answer,
       known: new Set(known),
+      replaced: writesReplacedBy({ type, method, args }, this.#operationsOf(known)),
     };
     this.#operations.set(id, operation);
     if (type === 'names') this.#owners.onClaim(operation);
     this.#checkObservation(node, { type, known: [...known, id], shows });
+  }
+
+  #operationsOf(ids: readonly number[]): RecordedOperation[] {
+    return ids.map((id) => this.#operations.get(id)).filter((each) => each !== undefined);
   }
 
   #checkObservation(
@@ -127,7 +155,7 @@ export class StateChecker {
   ): void {
     const { type, shows } = report;
     this.#known.set(`${node} ${type}`, report.known);
-    const known = report.known.flatMap((id) => this.#operations.get(id) ?? []);
+    const known = this.#operationsOf(report.known);
     const observation: Observation = { node, type, known, shownValue: shows };
     if (type === 'names') this.#owners.checkOwners(observation);
     else {
@@ -146,34 +174,39 @@ export class StateChecker {
       type,
       known.map(({ id }) => id),
     );
-    const firstChoice = this.#choices.get(key);
-    if (firstChoice === undefined)
-      this.#choices.set(key, { observation, atMs: this.#cluster.nowMs });
-    this.#cluster.expect(
-      firstChoice === undefined || choiceOf(firstChoice.observation) === choice,
-      {
-        kind: 'safety',
-        ruleId: 'choice',
-        rule: 'Replicas that know the same operations choose the same value (contract, Parts A and E)',
-        evidence: `${node} shows ${formatValue(type, shownValue)} at ${formatSeconds(this.#cluster.nowMs)}; ${firstChoice?.observation.node} knew the same ${known.length} operations at ${formatSeconds(firstChoice?.atMs ?? 0)}, and showed ${formatValue(type, firstChoice?.observation.shownValue)}`,
-        lookAt: 'on what does the choice depend: on the values, or on how they came here?',
-      },
-    );
+    const { nowMs } = this.#cluster;
+    const first = this.#choices.get(key) ?? { observation, atMs: nowMs };
+    this.#choices.set(key, first);
+    if (choiceOf(first.observation) === choice) return;
+    this.#cluster.fail({
+      kind: 'safety',
+      ruleId: 'choice',
+      rule: 'Replicas that know the same operations choose the same value (contract, Parts A and E)',
+      evidence: `${node} shows ${formatValue(type, shownValue)} at ${formatSeconds(nowMs)}; ${first.observation.node} knew the same ${known.length} operations at ${formatSeconds(first.atMs)}, and showed ${formatValue(type, first.observation.shownValue)}`,
+      lookAt: 'on what does the choice depend: on the values, or on how they came here?',
+    });
   }
 }
 
 const knownSetKey = (type: TypeName, known: readonly number[] = []) =>
   `${type} ${[...known].sort((a, b) => a - b)}`;
 
-/** The actions of random plans. String arguments get a different random name in each run. */
+export interface MethodCall {
+  readonly method: string;
+  readonly args: readonly Argument[];
+}
+
+/** The actions of random plans. */
 export const actions = {
-  operate(
-    cluster,
-    step: { node: NodeId; type: TypeName; method: string; args: readonly Argument[] },
-  ) {
-    const args = step.args.map((arg) => (typeof arg === 'string' ? randomName(cluster, arg) : arg));
-    stateChecker(cluster).operate(step.node, step.type, step.method, ...args);
+  operate(cluster, { node, type, method, args }: { node: NodeId; type: TypeName } & MethodCall) {
+    stateChecker(cluster).operate(
+      node,
+      type,
+      method,
+      ...args.map((arg) => (typeof arg === 'string' ? spell(cluster, arg) : arg)),
+    );
   },
+  alignClocks: (cluster) => stateChecker(cluster).alignClocks(),
   tell: (cluster, { type, from, to }: { type: TypeName; from: NodeId; to: NodeId }) =>
     stateChecker(cluster).send(type, from, to),
   save: (cluster, { type, node }: { type: TypeName; node: NodeId }) =>

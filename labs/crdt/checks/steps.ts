@@ -1,8 +1,35 @@
-/** Steps that the scenarios of several parts share. */
-import type { Cluster } from 'faultlab';
+/** Steps and inputs that the scenarios of several parts share. */
+import { type Cluster, type NodeId, randomName } from 'faultlab';
+import { powerFailure } from '../../kit/faults.ts';
 
 /** Waits for the messages that a random plan has delayed, and turns off further delays. */
 export function drainDelayedMessages(cluster: Cluster): void {
   cluster.run(600);
   cluster.network({ tailChance: 0 });
 }
+
+export function reboot(cluster: Cluster, node: NodeId): void {
+  cluster.crash(node);
+  cluster.restart(node);
+}
+
+/** Longer than a program is likely to wait for a node, or to keep something for it. */
+export const LONG_ABSENCE_MS = 130_000;
+
+/** The annotation between two independent histories of one run. */
+export const NEW_HISTORY = 'a new history begins, with empty replicas';
+
+export function restartEmpty(cluster: Cluster): void {
+  powerFailure(cluster);
+  cluster.note(NEW_HISTORY);
+}
+
+/** A string that falls apart wherever a program joins strings with a separator. */
+export const WITH_SEPARATORS = 'a:b c,d|e/f#g@h.i-j_k';
+
+/** Strings that are falsy, look like numbers, begin with each other, or differ only in case. */
+export const ODD_STRINGS = ['', '0', '1', '10', 'A', 'a', WITH_SEPARATORS];
+
+/** Gives a word of a plan, such as `key1`, another spelling in each run. Odd strings stay. */
+export const spell = (cluster: Cluster, word: string): string =>
+  ODD_STRINGS.includes(word) ? word : randomName(cluster, word);

@@ -5,6 +5,7 @@ import type { GossipLike, Reports, SharedSetLike, TypeName } from '../contract.t
 /** The methods of the programs in skeleton/main.ts. */
 interface StateMethods {
   do(id: number, type: TypeName, method: string, ...args: (string | number)[]): void;
+  wallClockMs(): number;
 }
 
 interface TextMethods {
@@ -19,7 +20,7 @@ interface TextMethods {
 interface TransferMethods {
   send(...args: [type: TypeName, to: NodeId] | [to: NodeId]): void;
   save(type?: TypeName): unknown;
-  load(saved: unknown): void;
+  load(saved: unknown, from?: NodeId): void;
 }
 
 export interface CrdtContract {

@@ -8,6 +8,11 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../kit/exchanges.ts';
+import { NEW_HISTORY } from '../checks/steps.ts';
+
+/** A history with no more steps than this is shown whole. */
+const SHORT_HISTORY_STEPS = 14;
+const LAST_STEPS = 8;
 
 const REUSED_IDS_HINT =
   'under which names and numbers does a new life go on, and what do the others know of these?';
@@ -18,10 +23,17 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
     case 'back':
     case 'lost':
       return diagnoseLastSteps(trace, about.nodes);
+    case 'choice':
+    case 'owner':
+    case 'not-told':
+    case 'told-wrongly':
+      return stepsDiagnosis(stepsOf(trace, about.nodes));
     case 'too-early':
-      return diagnoseEarlyDelivery(trace, about.nodes as NodeId[], about.keys);
+      return diagnoseEarlyDelivery(trace, about.nodes, about.keys);
     case 'sets-differ':
-      return diagnoseDivergedElement(trace, about.nodes, about.keys[0] as string);
+    case 'sets-stalled':
+    case 'element-back':
+      return diagnoseDivergedElement(trace, about.nodes, about.keys[0] ?? '');
     default:
       return undefined;
   }
@@ -30,15 +42,30 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
 const hasRestarted = (trace: Trace, node: NodeId | undefined) =>
   trace.some((record) => record.node === node && record.kind === 'restart');
 
-function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
-  const typeOf = (record: Trace[number] | undefined) =>
-    (record?.facts.emitted?.value as { type?: string } | undefined)?.type;
-  const last = trace.findLast(({ kind }) => kind === 'emit');
-  const steps = trace.filter(
+const typeOf = (record: Trace[number] | undefined) =>
+  (record?.facts.emitted?.value as { type?: string } | undefined)?.type;
+
+/** The steps of the current history on the value that failed: all, or those of `nodes` if many. */
+function stepsOf(trace: Trace, nodes: readonly NodeId[]): Trace {
+  const history = trace.slice(trace.findLastIndex(({ facts }) => facts.words === NEW_HISTORY) + 1);
+  const type = history.map(typeOf).findLast((each) => each !== undefined);
+  const steps = history.filter(
     (record) =>
-      nodes.includes(record.node ?? '') &&
-      (typeOf(record) === typeOf(last) || record.kind === 'restart'),
+      record.kind === 'restart' || (record.kind === 'emit' && (typeOf(record) ?? type) === type),
   );
+  return steps.length <= SHORT_HISTORY_STEPS
+    ? steps
+    : steps.filter(({ node = '' }) => nodes.includes(node));
+}
+
+const stepsDiagnosis = (steps: Trace): Diagnosis => ({
+  title: 'The last steps of these replicas',
+  moments: (steps.length <= SHORT_HISTORY_STEPS ? steps : steps.slice(-LAST_STEPS)).map(eventEntry),
+});
+
+function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
+  const steps = stepsOf(trace, nodes);
+  const last = steps.at(-1);
   const restarted = nodes.find(
     (node) =>
       steps.findLastIndex(
@@ -51,8 +78,7 @@ function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
       ? 'it is wrong right after an operation of its own: what does that method change?'
       : undefined;
   return {
-    title: 'The last steps of these replicas',
-    moments: steps.slice(-8).map(eventEntry),
+    ...stepsDiagnosis(steps),
     lookAt:
       ownOperationHint ??
       (restarted && `${restarted} has written since a restart: ${REUSED_IDS_HINT}`),
@@ -62,7 +88,7 @@ function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
 /** Diagnoses a `node` that delivered `operation` before its dependency `missing`. */
 function diagnoseEarlyDelivery(
   trace: Trace,
-  [node, publisher]: NodeId[],
+  [node, publisher]: readonly NodeId[],
   [operation = '', missing = '']: readonly string[],
 ): Diagnosis {
   const own = trace.filter((record) => record.node === node);

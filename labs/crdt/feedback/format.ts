@@ -16,13 +16,20 @@ export function formatValue(type: TypeName, shows: unknown): string {
   return type === 'set' ? formatList(shows) : formatPlain(shows);
 }
 
-const formatPlain = (value: unknown): string => {
-  if (typeof value === 'string') return value;
-  return (JSON.stringify(value) ?? 'undefined').replaceAll('"', '').replaceAll(/([:,])/g, '$1 ');
-};
+/** A word as it is. Any other string is quoted, so that the reader sees where it begins and ends. */
+export const formatWord = (text: string) =>
+  /^[a-z]\w*$/i.test(text) ? text : JSON.stringify(text);
+
+function formatPlain(value: unknown): string {
+  if (typeof value === 'string') return formatWord(value);
+  if (typeof value !== 'object' || value === null) return String(value);
+  if (Array.isArray(value)) return `[${value.map(formatPlain).join(', ')}]`;
+  const members = Object.entries(value).map((entry) => entry.map(formatPlain).join(': '));
+  return `{${members.join(', ')}}`;
+}
 
 const formatList = (list: unknown) =>
-  Array.isArray(list) ? `{${list.map(String).join(', ')}}` : formatPlain(list);
+  Array.isArray(list) ? `{${list.map(formatPlain).join(', ')}}` : formatPlain(list);
 
 interface Operation {
   readonly type: TypeName;
@@ -32,36 +39,22 @@ interface Operation {
 }
 
 /** A phrase that follows the name of a replica: `adds mori`. */
-export function describeOperation({
-  type,
-  method,
-  args: [first, second],
-  answer,
-}: Operation): string {
+export function describeOperation({ type, method, args, answer }: Operation): string {
+  const [first, second] = args.map(formatPlain);
   if (type === 'names') return `is asked for ${first} by ${second}: ${formatPlain(answer)}`;
   if (method === 'set') return `sets ${first} to ${second}`;
   if (method === 'clear') return 'clears the set';
-  return `${method === 'do' ? 'does' : `${method}s`} ${first}`;
+  return `${method}s ${first}`;
 }
 
 export const outputFormatters: OutputFormattersOf<CrdtContract> = {
-  did(value) {
-    const report = value;
-    return `${describeOperation(report)}; shows ${formatValue(report.type, report.shows)}`;
-  },
-  merged(value) {
-    const { from, type, shows } = value;
-    return `merges the ${type} of ${from}; shows ${formatValue(type, shows)}`;
-  },
-  lost(value) {
-    const { name, account } = value;
-    return `tells ${account} that it has lost ${name}`;
-  },
+  did: (report) => `${describeOperation(report)}; shows ${formatValue(report.type, report.shows)}`,
+  merged: ({ from, type, shows }) =>
+    `merges the ${type} of ${from}; shows ${formatValue(type, shows)}`,
+  lost: ({ name, account }) => `tells ${account} that it has lost ${name}`,
   delivers: (value) => `delivers ${value}`,
-  edits(value) {
-    const { at, text, count, shows } = value;
-    return `${text === undefined ? `deletes ${count}` : `types "${text}"`} at ${at}; shows "${shows}"`;
-  },
+  edits: ({ at, text, count, shows }) =>
+    `${text === undefined ? `deletes ${count}` : `types "${text}"`} at ${at}; shows "${shows}"`,
   applies: (value) => `hears of an edit; shows "${value.shows}"`,
 };
 

@@ -1,8 +1,10 @@
 /** Part A: counters, sets, registers and maps, whose states arrive late, twice and in any order. */
 
 import { type Draw, type NodeId, planned, randomName, type Scenario, type StepOf } from 'faultlab';
+import { allValueHistories } from '../checks/histories.ts';
+import { randomValueRuns, VALUE_TYPES } from '../checks/random-runs.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
-import { actions, stateChecker } from '../checks/states.ts';
+import { type Argument, actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
 import type { CrdtContract } from '../checks/types.ts';
 
@@ -10,7 +12,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
   {
     id: 'A1',
     title: 'all additions to a counter count once, however often a state arrives',
-    points: 3,
+    points: 2,
     nodes: { r: 3 },
     seeds: SCRIPTED,
     lookAt: 'which additions are in both states, and how can a replica tell?',
@@ -49,7 +51,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
   {
     id: 'A3',
     title: 'a replica that restarts with an old state loses nothing that others know',
-    points: 4,
+    points: 3,
     nodes: { r: 3 },
     seeds: SCRIPTED,
     lookAt: 'what do the others know of this replica that it has forgotten itself?',
@@ -69,7 +71,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
   {
     id: 'A4',
     title: 'an element that is added again stays, although another replica removes it',
-    points: 4,
+    points: 3,
     nodes: { r: 3 },
     seeds: SCRIPTED,
     lookAt: 'which additions did the replica know that removed the element?',
@@ -98,11 +100,9 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
       const replicas = stateChecker(cluster);
-      const [first, second, third] = ['a', 'b', 'c'].map((name) => randomName(cluster, name)) as [
-        string,
-        string,
-        string,
-      ];
+      const [first = '', second = '', third = ''] = ['a', 'b', 'c'].map((name) =>
+        randomName(cluster, name),
+      );
       replicas.operateAndWait(r1, 'set', 'add', first);
       replicas.operateAndWait(r1, 'set', 'add', second);
       replicas.syncAll('set');
@@ -138,6 +138,10 @@ export const merging: readonly Scenario<CrdtContract>[] = [
       replicas.syncAll('register');
       write(r2, 'e');
       replicas.syncAll('register');
+      replicas.alignClocks();
+      for (const node of cluster.nodes)
+        replicas.operate(node, 'register', 'write', randomName(cluster, `${node}x`));
+      replicas.syncAll('register');
     },
   },
   {
@@ -163,12 +167,16 @@ export const merging: readonly Scenario<CrdtContract>[] = [
       replicas.syncAll('map');
       replicas.operateAndWait(r1, 'map', 'delete', key);
       replicas.syncAll('map');
+      replicas.alignClocks();
+      for (const node of cluster.nodes)
+        replicas.operate(node, 'map', 'set', key, randomName(cluster, `${node}x`));
+      replicas.syncAll('map');
     },
   },
   {
     id: 'A8',
     title: 'through old, late and repeated states and restarts, every replica shows what it knows',
-    points: 3,
+    points: 2,
     nodes: { r: 3 },
     seeds: RANDOM,
     lookAt: 'which states had this replica merged, and in which order?',
@@ -184,21 +192,94 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     }),
     run(cluster) {
       drainDelayedMessages(cluster);
-      for (const type of TYPES) stateChecker(cluster).syncAll(type);
+      for (const type of VALUE_TYPES) stateChecker(cluster).syncAll(type);
+    },
+  },
+  {
+    id: 'A9',
+    title: 'every short history of one element, key or counter ends as it must',
+    points: 2,
+    nodes: { r: 3 },
+    lookAt: 'at which of these few steps does your state first differ from the one on your paper?',
+    ...allValueHistories,
+  },
+  {
+    id: 'A10',
+    title: 'any string is an element, a key or a value, and any whole number an amount',
+    points: 1,
+    seeds: { test: 150, grade: 200 },
+    lookAt: 'what does your code take for granted about its arguments, or about the clocks?',
+    ...randomValueRuns,
+  },
+  {
+    id: 'A11',
+    title: 'a state that is a day and hundreds of operations old brings nothing back',
+    points: 1,
+    nodes: { r: 3 },
+    seeds: { test: 1, grade: 3 },
+    lookAt: 'what does a replica forget in time, and who could still need it?',
+    run(cluster) {
+      const { r1, r2, r3 } = cluster.ids;
+      const replicas = stateChecker(cluster);
+      for (const type of VALUE_TYPES) {
+        const calls = (i: number) => WRITE_AND_UNDO[type](randomName(cluster, `word${i}`));
+        const [write, undo] = calls(0);
+        replicas.startOver();
+        replicas.operateAndWait(r1, type, ...write);
+        replicas.syncAll(type);
+        replicas.operateAndWait(r1, type, ...undo);
+        replicas.operateAndWait(r3, type, ...calls(1)[0]);
+        cluster.note(`${r3} is away for a day, and ${r2} restarts twelve times`);
+        for (let i = 2; i < 134; i++) {
+          for (const call of calls(i)) replicas.operate(r1, type, ...call);
+          if (i % 11 !== 0) continue;
+          replicas.restartFromSaved(r2);
+          replicas.sync(type, r1, r2);
+          replicas.operateAndWait(r2, type, ...calls(1000 + i)[0]);
+          replicas.sync(type, r2, r1);
+          cluster.run(DAY_MS / 12);
+        }
+        replicas.sync(type, r3, r1);
+        replicas.sync(type, r2, r3);
+        replicas.syncAll(type);
+      }
     },
   },
 ];
 
-const TYPES = ['counter', 'set', 'register', 'map'] as const;
-type Type = (typeof TYPES)[number];
+type Type = (typeof VALUE_TYPES)[number];
+
+const DAY_MS = 24 * 3600 * 1000;
+
+/** How to write the word into a value, and how to take it out again. */
+const WRITE_AND_UNDO: Record<Type, (word: string) => [Call, Call]> = {
+  counter: () => [
+    ['add', 5],
+    ['add', -4],
+  ],
+  set: (word) => [
+    ['add', word],
+    ['remove', word],
+  ],
+  register: (word) => [
+    ['write', word],
+    ['write', `${word}x`],
+  ],
+  map: (word) => [
+    ['set', word, word],
+    ['delete', word],
+  ],
+};
+
+type Call = [method: string, ...args: Argument[]];
 
 function drawStep(
   draw: Draw,
   { atMs, value }: { readonly atMs: number; readonly value: string },
   nodes: readonly NodeId[],
 ): StepOf<typeof actions> {
-  const type = draw.pick(TYPES);
-  const [node, to] = draw.shuffle(nodes) as [NodeId, NodeId];
+  const type = draw.pick(VALUE_TYPES);
+  const [node = '', to = ''] = draw.shuffle(nodes);
   const roll = draw.int(1, 100);
   if (roll <= 3) return { atMs, do: 'revive', node };
   if (roll <= 8) return { atMs, do: 'save', node, type };

@@ -1,21 +1,28 @@
 /** Part B: operations reach all nodes in causal order, exactly once, and with little traffic. */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { lastCalls } from '../../kit/calls.ts';
-import { healAll, restartAll } from '../../kit/faults.ts';
-import { formatSeconds } from '../../kit/format.ts';
+import { healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, gossipChecker } from '../checks/gossip.ts';
+import { expectMessageRate, expectQuiet } from '../checks/gossip-traffic.ts';
+import {
+  raceRestarts,
+  restartAmidOldMessages,
+  restartAtOnce,
+  type Workload,
+} from '../checks/restarts.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { LONG_ABSENCE_MS, reboot } from '../checks/steps.ts';
+import { gossipSwarm } from '../checks/swarms.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
-import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
-import { MESSAGES_MAX, QUIET_BYTES_MAX, SPREAD_MS } from '../contract.ts';
+import type { CrdtContract } from '../checks/types.ts';
+import { SPREAD_MS } from '../contract.ts';
 
 export const gossip: readonly Scenario<CrdtContract>[] = [
   {
     id: 'B1',
     title: 'an operation reaches 32 nodes, and no node sends many messages for that',
-    points: 4,
+    points: 3,
     nodes: { g: 32 },
     seeds: { test: 2, grade: 10 },
     lookAt: 'who passes an operation on, and to how many others?',
@@ -35,13 +42,16 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         cluster.run(100);
       }
       expectMessageRate(cluster, meter, `${g1} published ten operations a second`);
+      cluster.reportMetric(
+        `${meter.busiest.node} sent ${Math.round(meter.busiest.messagesPerS)} messages a second, and others fewer`,
+      );
       checker.expectAllDelivered();
     },
   },
   {
     id: 'B2',
     title: 'an answer is delivered after its question, whichever way it takes',
-    points: 5,
+    points: 4,
     nodes: { g: 5 },
     seeds: { test: 4, grade: 20 },
     lookAt: 'what had the publisher delivered, and does the message say so?',
@@ -64,7 +74,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
   {
     id: 'B3',
     title: 'an operation is delivered once, however often and late its copies come',
-    points: 3,
+    points: 2,
     nodes: { g: 4 },
     seeds: SCRIPTED,
     lookAt: 'how long does a node have to remember what it has delivered?',
@@ -82,14 +92,14 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
   {
     id: 'B4',
     title: 'two halves that were apart have everything soon after they meet again',
-    points: 4,
+    points: 3,
     nodes: { g: 8 },
     seeds: SCRIPTED,
     lookAt: 'who notices that the others lack something, and when?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       const [left, right] = [cluster.nodes.slice(0, 4), cluster.nodes.slice(4)];
-      checker.publish(left[0] as NodeId);
+      checker.publish(cluster.ids.g1);
       checker.expectAllDelivered();
       cluster.partition(left, right);
       for (let i = 0; i < 10; i++) {
@@ -97,6 +107,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         checker.publish(cluster.draw.pick(right));
         cluster.run(1000);
       }
+      for (const half of [left, right]) checker.expectDeliveredAmong(half);
       cluster.heal();
       checker.expectAllDelivered();
     },
@@ -104,7 +115,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
   {
     id: 'B5',
     title: 'a node that restarts or comes late gets all, and what it publishes is new to others',
-    points: 4,
+    points: 3,
     nodes: { g: 5 },
     seeds: SCRIPTED,
     lookAt:
@@ -144,22 +155,11 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       }
       checker.expectAllDelivered();
       cluster.run(500);
-      const meter = new TrafficMeter(cluster);
-      cluster.run(2000);
-      expectMessageRate(cluster, meter, 'nobody published anything');
-      cluster.reportMetric(`each node sent ${Math.round(meter.bytesPerS)} bytes a second`);
-      if (meter.bytesPerS > QUIET_BYTES_MAX)
-        cluster.fail({
-          kind: 'contract',
-          ruleId: 'heavy',
-          rule: `While nobody publishes, a node sends at most ${QUIET_BYTES_MAX} bytes a second (contract, QUIET_BYTES_MAX)`,
-          evidence: `all nodes had the same 400 operations, and each sent ${Math.round(meter.bytesPerS)} bytes a second`,
-          picture: lastCalls(cluster, {
-            title: 'that were answered',
-            pick: ({ reply }) => reply !== undefined,
-            rowsMax: 1,
-          }),
-        });
+      cluster.reportMetric(`each node sent ${expectQuiet(cluster)} bytes a second`);
+      reboot(cluster, cluster.draw.pick(cluster.nodes));
+      checker.expectAllDelivered();
+      cluster.run(SPREAD_MS);
+      expectQuiet(cluster);
       checker.publish(cluster.draw.pick(cluster.nodes));
       checker.expectAllDelivered();
     },
@@ -186,7 +186,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
   {
     id: 'B8',
     title: 'through loss, copies, cuts and crashes, all that is known anywhere is known everywhere',
-    points: 3,
+    points: 2,
     nodes: { g: 5 },
     seeds: RANDOM,
     lookAt: 'who had this operation last, and whom did that node talk to?',
@@ -226,25 +226,83 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       gossipChecker(cluster).expectAllDelivered();
     },
   },
+  {
+    id: 'B9',
+    title: 'no node is in charge: whichever one is down, the others go on',
+    points: 2,
+    nodes: { g: 8 },
+    seeds: { test: 2, grade: 5 },
+    lookAt: 'which way does an operation take, and which other way is there?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      for (const down of cluster.nodes) {
+        const others = without(cluster.nodes, down);
+        // The node that goes down has passed its operation on to somebody, and cannot do more.
+        const operation = checker.publish(down) ?? '';
+        const hasLeft = () => others.some((node) => checker.hasDelivered(node, operation));
+        cluster.runUntil(hasLeft, SPREAD_MS);
+        cluster.crash(down);
+        checker.expectAllDelivered();
+        checker.publish(cluster.draw.pick(others));
+        checker.expectAllDelivered();
+        cluster.restart(down);
+        checker.expectAllDelivered();
+      }
+    },
+  },
+  {
+    id: 'B10',
+    title: 'a node that was away for minutes and a thousand operations catches up at once',
+    points: 1,
+    nodes: { g: 3 },
+    seeds: { test: 2, grade: 4 },
+    lookAt: 'what do the others give up, or throw away, while a node does not answer?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      const { g1, g2, g3 } = cluster.ids;
+      checker.publish(g3);
+      checker.expectAllDelivered();
+      cluster.isolate(g3);
+      checker.publish(g3);
+      for (let i = 0; i < 1100; i++) {
+        checker.publish(i % 20 === 0 ? g2 : g1);
+        if (i % 10 === 0) cluster.run(100);
+      }
+      cluster.run(LONG_ABSENCE_MS + cluster.draw.int(0, 10_000));
+      checker.publish(g1);
+      cluster.heal();
+      checker.expectAllDelivered();
+      // All nodes have all operations now, and a new life needs them again all the same.
+      cluster.run(SPREAD_MS);
+      reboot(cluster, g1);
+      checker.expectAllDelivered();
+    },
+  },
+  {
+    id: 'B11',
+    title: 'messages from and for an earlier life do no harm',
+    points: 1,
+    nodes: { g: 2 },
+    sizes: [{ g: 2 }, { g: 3 }],
+    seeds: { test: 40, grade: 60 },
+    lookAt: 'which life wrote the message that arrived last, and for which life?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      const workload: Workload = {
+        operate: (node) => checker.publish(node),
+        expectConvergence: () => checker.expectAllDelivered(),
+      };
+      raceRestarts(cluster, workload);
+      restartAmidOldMessages(cluster, workload);
+      checker.expectRecovery();
+    },
+  },
+  {
+    id: 'B12',
+    title: 'under any mix of faults, gossip delivers everything, once and in order',
+    points: 2,
+    seeds: { test: 120, grade: 200 },
+    lookAt: 'who had this operation last, and whom did that node talk to?',
+    ...gossipSwarm,
+  },
 ];
-
-/** Runs for `forMs`. A node that crashes is restarted before any message in flight reaches it. */
-function restartAtOnce(cluster: CrdtCluster, forMs: number): void {
-  const endMs = cluster.nowMs + forMs;
-  const isDown = (node: NodeId) => !cluster.isUp(node);
-  while (cluster.runUntil(() => cluster.nodes.some(isDown), endMs - cluster.nowMs))
-    restartAll(cluster);
-}
-
-function expectMessageRate(cluster: CrdtCluster, meter: TrafficMeter, situation: string): void {
-  const { node, messagesPerS } = meter.busiest;
-  cluster.reportMetric(
-    `${node} sent ${Math.round(messagesPerS)} messages a second, and others fewer`,
-  );
-  cluster.expect(messagesPerS <= MESSAGES_MAX, {
-    kind: 'contract',
-    ruleId: 'chatty',
-    rule: `A node sends at most ${MESSAGES_MAX} messages a second (contract, MESSAGES_MAX)`,
-    evidence: `until ${formatSeconds(cluster.nowMs)} ${situation}, and ${node} sent ${Math.round(messagesPerS)} messages a second, requests and replies`,
-  });
-}

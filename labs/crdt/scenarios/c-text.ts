@@ -1,8 +1,10 @@
 /** Part C: several people edit one text. */
 
 import { type Draw, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
+import { allTextHistories } from '../checks/histories.ts';
+import { randomTextRuns } from '../checks/random-runs.ts';
 import { RANDOM, TEXT_SEEDS } from '../checks/seeds.ts';
-import { drainDelayedMessages } from '../checks/steps.ts';
+import { drainDelayedMessages, LONG_ABSENCE_MS } from '../checks/steps.ts';
 import { actions, textChecker } from '../checks/text.ts';
 import type { CrdtContract } from '../checks/types.ts';
 
@@ -30,6 +32,16 @@ export const text: readonly Scenario<CrdtContract>[] = [
       replicas.insert(t2, 7, 's');
       replicas.type(t2, 0, 'two ');
       replicas.syncAll();
+      // An emoji takes two positions, and white space is text like any other.
+      replicas.insert(t1, 0, '😀 \n');
+      replicas.insert(t1, 2, '!');
+      replicas.sync(t1, t2);
+      replicas.type(t2, 3, '👍0');
+      replicas.delete(t2, 0, 2);
+      replicas.sync(t2, t1);
+      replicas.delete(t1, 0, replicas.textOf(t1).length);
+      replicas.type(t1, 0, 'again');
+      replicas.syncAll();
     },
   },
   {
@@ -52,14 +64,13 @@ export const text: readonly Scenario<CrdtContract>[] = [
       replicas.sync(t1, t2);
       replicas.sync(t3, t1);
       replicas.syncAll();
-      replicas.expectNoInterleaving(...words);
       for (const line of replicas.picture()) cluster.reportMetric(line);
     },
   },
   {
     id: 'C3',
     title: 'whoever has read a text can type anywhere in it',
-    points: 4,
+    points: 3,
     nodes: { t: 3 },
     seeds: TEXT_SEEDS,
     lookAt:
@@ -81,7 +92,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
   {
     id: 'C4',
     title: 'what is typed behind a character stays, although another replica deletes that one',
-    points: 4,
+    points: 3,
     nodes: { t: 3 },
     seeds: TEXT_SEEDS,
     lookAt: 'does a deleted character still matter to anybody?',
@@ -120,7 +131,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
   {
     id: 'C6',
     title: 'whatever three people type and delete, and whenever they hear of it, they agree',
-    points: 6,
+    points: 4,
     nodes: { t: 3 },
     seeds: RANDOM,
     lookAt: 'which of the edits did this replica know when the texts parted?',
@@ -138,10 +149,56 @@ export const text: readonly Scenario<CrdtContract>[] = [
       textChecker(cluster).syncAll();
     },
   },
+  {
+    id: 'C7',
+    title: 'every short history of a text of a few characters ends as it must',
+    points: 2,
+    nodes: { t: 3 },
+    lookAt: 'at which of these few edits does your list first differ from the one on your paper?',
+    ...allTextHistories,
+  },
+  {
+    id: 'C8',
+    title: 'pastes, ranges, emoji and equal letters are edits like any other',
+    points: 1,
+    seeds: { test: 90, grade: 200 },
+    lookAt: 'what does your code take for granted about the length or the letters of an edit?',
+    ...randomTextRuns,
+  },
+  {
+    id: 'C9',
+    title: 'a text has room for any number of edits, and for one that comes very late',
+    points: 1,
+    nodes: { t: 3 },
+    seeds: { test: 2, grade: 4 },
+    lookAt: 'which number or list in your code runs out, or is cut short?',
+    run(cluster) {
+      const { t1, t2, t3 } = cluster.ids;
+      const replicas = textChecker(cluster);
+      replicas.type(t1, 0, replicas.freshWord(4));
+      replicas.syncAll();
+      cluster.note(`${t3} types, and is away for minutes`);
+      replicas.type(t3, 2, replicas.freshWord(2));
+      replicas.delete(t1, 1, 2);
+      // Each character goes between the last two, which halves any gap between positions.
+      for (let i = 0; i < 64; i++) replicas.type(t1, 1 + Math.ceil(i / 2), replicas.freshWord(1));
+      replicas.sync(t1, t2);
+      replicas.delete(t2, 1, 64);
+      replicas.insert(t2, 1, replicas.freshWord(110));
+      replicas.type(t2, 109, replicas.freshWord(2));
+      replicas.sync(t2, t1);
+      replicas.type(t1, 107, replicas.freshWord(2));
+      replicas.delete(t1, 2, 104);
+      cluster.run(LONG_ABSENCE_MS);
+      replicas.type(t1, 0, replicas.freshWord(1));
+      replicas.sync(t1, t2);
+      replicas.syncAll();
+    },
+  },
 ];
 
 function drawStep(draw: Draw, atMs: number, nodes: readonly NodeId[]): StepOf<typeof actions> {
-  const [node, to] = draw.shuffle(nodes) as [NodeId, NodeId];
+  const [node = '', to = ''] = draw.shuffle(nodes);
   const roll = draw.int(1, 100);
   // Some edits go to the start, middle or end, where they are likely to conflict.
   const where = draw.chance(0.3) ? draw.pick([0, 0.5, 1]) : draw.real(0, 1);

@@ -1,68 +1,55 @@
 /** Part D: delta-state replication of a large set with few changes and many removals. */
 
-import { type NodeId, planned, randomName, type Scenario, type StepOf } from 'faultlab';
+import { planned, randomName, type Scenario, type StepOf } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import {
+  raceRestarts,
+  restartAmidOldMessages,
+  restartAtOnce,
+  type Workload,
+} from '../checks/restarts.ts';
 import { SCRIPTED } from '../checks/seeds.ts';
+import {
+  changeRange,
+  elementName,
+  elementRange,
+  expectCheapChanges,
+} from '../checks/set-workload.ts';
 import { actions, sharedSetChecker } from '../checks/shared-set.ts';
+import { LONG_ABSENCE_MS, reboot } from '../checks/steps.ts';
+import { sharedSetSwarm } from '../checks/swarms.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
-import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
-import { CHANGE_BYTES_MAX, NEWCOMER_BYTES_MAX } from '../contract.ts';
+import type { CrdtContract } from '../checks/types.ts';
+import { NEWCOMER_BYTES_MAX } from '../contract.ts';
 
 const KINDS = ['add', 'add', 'remove'] as const;
 
-const elementName = (cluster: CrdtCluster, i: number) => randomName(cluster, `element${i}`);
-
-/** Adds or removes a range of elements, spread over all replicas, and waits for convergence. */
-function changeRange(
-  cluster: CrdtCluster,
-  from: number,
-  to: number,
-  kind: 'add' | 'remove' = 'add',
-): void {
-  const nodes = cluster.nodes.filter((node) => cluster.isUp(node));
-  for (let i = from; i < to; i++)
-    sharedSetChecker(cluster).applyChange(
-      nodes[i % nodes.length] as NodeId,
-      kind,
-      elementName(cluster, i),
-    );
-  sharedSetChecker(cluster).expectConvergence();
-}
+/** Likely sizes of a buffer of recent changes. A replica misses that many, and one more. */
+const BUFFER_SIZES = [8, 10, 16, 20, 32, 50, 64, 100, 128, 200, 256];
 
 export const deltas: readonly Scenario<CrdtContract>[] = [
   {
     id: 'D1',
     title: 'a change costs as much as the change, however large the set is',
-    points: 3,
+    points: 2,
     nodes: { s: 4 },
     seeds: { test: 1, grade: 10 },
     lookAt: 'what does a replica send when one of 300 elements has changed?',
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
       changeRange(cluster, 0, 300);
       cluster.run(1500); // Let the messages in flight arrive before measuring.
-      const meter = new TrafficMeter(cluster);
-      const changes = 20;
-      for (let i = 0; i < changes; i++) {
-        const node = cluster.draw.pick(cluster.nodes);
-        if (i % 2 === 0) replicas.applyChange(node, 'add', elementName(cluster, 300 + i));
-        else replicas.applyChange(node, 'remove', elementName(cluster, i));
-        cluster.run(100);
-      }
-      const bytes = Math.round(meter.bytes / changes);
+      const bytes = expectCheapChanges(cluster, elementRange(cluster, 0, 10));
       cluster.reportMetric(`each change cost ${bytes} bytes`);
-      cluster.expect(bytes <= CHANGE_BYTES_MAX, {
-        kind: 'contract',
-        ruleId: 'heavy-change',
-        rule: `A change costs at most ${CHANGE_BYTES_MAX} bytes in all (contract, CHANGE_BYTES_MAX)`,
-        evidence: `the set had 300 elements, and one of them changed every 100 ms; the four replicas sent ${bytes} bytes for each change`,
-      });
-      replicas.expectConvergence();
+      // A replica that once needed the whole set must not go on getting it.
+      reboot(cluster, cluster.draw.pick(cluster.nodes));
+      sharedSetChecker(cluster).expectFullSync();
+      expectCheapChanges(cluster, elementRange(cluster, 10, 50));
     },
   },
   {
     id: 'D2',
     title: 'a change whose messages are lost arrives all the same',
-    points: 3,
+    points: 2,
     nodes: { s: 3 },
     seeds: SCRIPTED,
     lookAt: 'who notices that a message was lost, and what is sent then?',
@@ -73,7 +60,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         // For a moment all requests are lost, or all replies.
         const droppedKind = i % 2 === 0 ? 'reply' : 'request';
         cluster.filter(({ kind }) => (kind === droppedKind ? 'drop' : undefined));
-        replicas.applyChange(
+        replicas.change(
           cluster.draw.pick(cluster.nodes),
           i % 3 === 2 ? 'remove' : 'add',
           elementName(cluster, 9 + i),
@@ -81,15 +68,22 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         cluster.run(cluster.draw.int(100, 400));
         cluster.filter(undefined);
         cluster.run(cluster.draw.int(50, 300));
-        replicas.applyChange(cluster.draw.pick(cluster.nodes), 'add', elementName(cluster, 20 + i));
+        replicas.change(cluster.draw.pick(cluster.nodes), 'add', elementName(cluster, 20 + i));
       }
       replicas.expectConvergence();
+      const { s1, s3 } = cluster.ids;
+      for (const missed of BUFFER_SIZES.flatMap((size) => [size, size + 1])) {
+        cluster.isolate(s3);
+        replicas.churn(s1, missed);
+        cluster.heal();
+        replicas.expectConvergence();
+      }
     },
   },
   {
     id: 'D3',
     title: 'a replica that was away brings back nothing that was removed meanwhile',
-    points: 4,
+    points: 3,
     nodes: { s: 3 },
     seeds: SCRIPTED,
     lookAt: 'how can the others tell that what it still has is old?',
@@ -98,46 +92,36 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       const { s1, s2, s3 } = cluster.ids;
       changeRange(cluster, 0, 30);
       cluster.isolate(s3);
-      for (let i = 0; i < 20; i++)
-        replicas.applyChange(i % 2 ? s1 : s2, 'remove', elementName(cluster, i));
-      for (let round = 0; round < 4; round++) {
-        const [from, to] = [100 + 30 * round, 130 + 30 * round];
-        for (let i = from; i < to; i++) replicas.applyChange(s1, 'add', elementName(cluster, i));
-        cluster.run(1000);
-        for (let i = from; i < to; i++) replicas.applyChange(s2, 'remove', elementName(cluster, i));
-        cluster.run(1000);
+      replicas.change(s1, 'remove', ...elementRange(cluster, 0, 10));
+      replicas.change(s2, 'remove', ...elementRange(cluster, 10, 20));
+      replicas.change(s3, 'remove', elementName(cluster, 20));
+      for (let from = 100; from < 700; from += 150) {
+        const elements = elementRange(cluster, from, from + 150);
+        replicas.change(s1, 'add', ...elements);
+        replicas.expectConvergenceAmong([s1, s2]);
+        replicas.change(s2, 'remove', ...elements);
+        replicas.expectConvergenceAmong([s1, s2]);
       }
-      // s3 re-adds an element that the others have removed, without knowing of the removal.
-      const readded = elementName(cluster, 0);
-      replicas.applyChange(s3, 'add', readded);
-      replicas.applyChange(s3, 'add', elementName(cluster, 500));
+      cluster.run(LONG_ABSENCE_MS + cluster.draw.int(0, 10_000));
+      // s3 adds an element again that the others have removed, without knowing of the removal.
+      replicas.change(s3, 'add', elementName(cluster, 0), replicas.freshElement());
+      replicas.change(s1, 'add', replicas.freshElement());
       cluster.heal();
-      replicas.expectConvergence();
-      replicas.expectHas(
-        readded,
-        `${s3} added it again while it was away, and no removal knew of that`,
-      );
-      // The other elements that were removed while s3 was isolated must stay removed.
-      const removedElements = Array.from({ length: 19 }, (_, i) => elementName(cluster, i + 1));
-      replicas.expectNone(removedElements, `the others removed it while ${s3} was away`);
-      // Repeat the concurrent add and remove with a short partition, in which s3 misses little.
-      const other = elementName(cluster, 25);
+      replicas.expectFullSync();
+      // The same conflict in a short partition, in which s3 misses little, and in both orders.
       cluster.isolate(s3);
-      replicas.applyChange(s1, 'remove', other);
-      replicas.applyChange(s3, 'add', other);
+      replicas.change(s1, 'remove', elementName(cluster, 25));
+      replicas.change(s3, 'add', ...elementRange(cluster, 25, 27));
       cluster.run(600);
+      replicas.change(s1, 'remove', elementName(cluster, 26));
       cluster.heal();
-      replicas.expectConvergence();
-      replicas.expectHas(
-        other,
-        `${s3} added it again when ${s1} removed it, and neither knew of the other`,
-      );
+      replicas.expectRecovery();
     },
   },
   {
     id: 'D4',
     title: 'what was removed is forgotten: a newcomer hears only of what is there',
-    points: 3,
+    points: 2,
     nodes: { s: 3, j: 1 },
     seeds: { test: 1, grade: 10 },
     lookAt: 'what is left of an element that everybody has removed?',
@@ -166,18 +150,18 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
   {
     id: 'D5',
     title: 'through loss, cuts and crashes, nothing is lost and nothing comes back',
-    points: 3,
+    points: 1,
     nodes: { s: 4 },
     seeds: { test: 4, grade: 60 },
     lookAt: 'which replica was the first to be wrong, and what had it heard just before?',
     ...planned(actions, (draw, { s1, s2, s3, s4 }) => {
       const nodes = [s1, s2, s3, s4];
       const steps: StepOf<typeof actions>[] = [];
-      for (let fromMs = 0; fromMs < 18_000; fromMs += 6000) {
+      for (let fromMs = 0; fromMs < 33_000; fromMs += 11_000) {
         let atMs = fromMs;
         steps.push({ atMs, do: 'network', profile: { dropChance: draw.pick([0, 0.3]) } });
         if (draw.chance(0.6)) {
-          const [first, other, ...rest] = draw.shuffle(nodes) as [NodeId, NodeId, ...NodeId[]];
+          const [first = '', other = '', ...rest] = draw.shuffle(nodes);
           steps.push({ atMs, do: 'partition', groups: [[first, other], rest] });
         }
         for (let i = 0; i < 12; i++) {
@@ -200,11 +184,139 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       const last = randomName(cluster, 'last');
-      const [node, other] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId];
-      replicas.applyChange(node, 'add', last);
+      const [node = '', other = ''] = cluster.draw.shuffle(cluster.nodes);
+      replicas.change(node, 'add', last);
       replicas.expectConvergence();
-      replicas.applyChange(other, 'remove', last);
+      replicas.change(other, 'remove', last);
       replicas.expectConvergence();
     },
+  },
+  {
+    id: 'D6',
+    title: 'a newcomer is a replica like any other, also after those that it met have restarted',
+    points: 1,
+    nodes: { s: 3, j: 2 },
+    seeds: SCRIPTED,
+    lookAt: 'nobody has a newcomer among its peers: who begins the exchanges with it?',
+    run(cluster) {
+      const replicas = sharedSetChecker(cluster);
+      const { s1, s2, s3, j1, j2 } = cluster.ids;
+      for (const newcomer of [j1, j2]) cluster.absent(newcomer);
+      changeRange(cluster, 0, 9);
+      for (const newcomer of [j1, j2]) {
+        cluster.restart(newcomer);
+        replicas.change(newcomer, 'add', replicas.freshElement());
+        replicas.expectRecovery();
+      }
+      replicas.expectFullSync();
+      for (const node of [s1, s2, s3]) {
+        reboot(cluster, node);
+        replicas.expectConvergence();
+      }
+      for (const node of [s1, j1]) {
+        replicas.changeOnEach([node]);
+        replicas.expectConvergence();
+      }
+    },
+  },
+  {
+    id: 'D7',
+    title: 'whenever a replica restarts, its next life gets the whole set',
+    points: 1,
+    nodes: { s: 3 },
+    seeds: { test: 2, grade: 5 },
+    sweep: ['send'],
+    lookAt: 'a delta was made for the life before: what does it take for granted?',
+    run(cluster) {
+      const replicas = sharedSetChecker(cluster);
+      for (let i = 0; i < 4; i++) {
+        for (const node of cluster.nodes) replicas.change(node, 'add', replicas.freshElement());
+        replicas.changeOnEach([cluster.draw.pick(cluster.nodes)]);
+        restartAtOnce(cluster, 200);
+      }
+      for (const node of cluster.nodes) cluster.disarm(node);
+      replicas.expectConvergence();
+    },
+  },
+  {
+    id: 'D8',
+    title: 'no replica is in charge: while one is down, or two are cut off, the others go on',
+    points: 1,
+    nodes: { s: 4 },
+    seeds: { test: 2, grade: 5 },
+    lookAt: 'who passes on a change whose author is gone?',
+    run(cluster) {
+      const replicas = sharedSetChecker(cluster);
+      const { s1, s2, s3, s4 } = cluster.ids;
+      changeRange(cluster, 0, 12);
+      for (const down of cluster.nodes) {
+        const [witness = '', ...others] = cluster.draw.shuffle(without(cluster.nodes, down));
+        // Only one replica hears of the last changes of the one that goes down.
+        cluster.partition([down, witness], others);
+        replicas.changeOnEach([down]);
+        replicas.expectConvergenceAmong([down, witness]);
+        cluster.crash(down);
+        cluster.heal();
+        replicas.expectConvergence();
+        replicas.changeOnEach(others);
+        replicas.expectConvergence();
+        cluster.restart(down);
+        replicas.expectConvergence();
+      }
+      // s2 catches up on very many changes, gets some more, and must pass all of them on.
+      for (const laterChanges of [1, 15, 40, 90]) {
+        replicas.churn(s1, 30);
+        replicas.expectConvergence();
+        cluster.partition([s3, s4]);
+        replicas.churn(s1, 300);
+        cluster.partition([s1, s2], [s3, s4]);
+        replicas.expectConvergenceAmong([s1, s2]);
+        replicas.churn(s1, laterChanges);
+        replicas.expectConvergenceAmong([s1, s2]);
+        cluster.partition([s2, s3, s4]);
+        replicas.expectConvergenceAmong([s2, s3, s4]);
+        cluster.heal();
+      }
+      const halves = [
+        [s1, s2],
+        [s3, s4],
+      ];
+      cluster.partition(...halves);
+      replicas.changeOnEach(cluster.nodes);
+      for (const half of halves) replicas.expectConvergenceAmong(half);
+      cluster.heal();
+      replicas.expectRecovery();
+    },
+  },
+  {
+    id: 'D9',
+    title: 'deltas and acknowledgements of an earlier life do no harm',
+    points: 1,
+    nodes: { s: 2 },
+    sizes: [{ s: 2 }, { s: 3 }, { s: 2 }, { s: 2, j: 1 }],
+    seeds: { test: 40, grade: 60 },
+    lookAt: 'which life wrote the message that arrived last, and for which life?',
+    run(cluster) {
+      const replicas = sharedSetChecker(cluster);
+      changeRange(cluster, 0, 6);
+      const workload: Workload = {
+        operate(node) {
+          for (const each of cluster.nodes) replicas.elementsOf(each);
+          replicas.changeOnEach([node]);
+        },
+        expectConvergence: () => replicas.expectConvergence(),
+      };
+      raceRestarts(cluster, workload);
+      restartAmidOldMessages(cluster, workload);
+      replicas.expectRecovery();
+    },
+  },
+  {
+    id: 'D10',
+    title: 'under any mix of faults, replicas and newcomers keep what they know',
+    points: 2,
+    seeds: { test: 120, grade: 200 },
+    lookAt: 'which replica was the first to be wrong, and what had it heard just before?',
+    ...sharedSetSwarm,
   },
 ];

@@ -1,6 +1,8 @@
 /** Part E: unique names that several leaders hand out without coordination. */
 
 import { planned, randomName, type Scenario } from 'faultlab';
+import { allNameHistories } from '../checks/histories.ts';
+import { randomNameRuns } from '../checks/random-runs.ts';
 import { SCRIPTED } from '../checks/seeds.ts';
 import { actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
@@ -10,16 +12,16 @@ export const names: readonly Scenario<CrdtContract>[] = [
   {
     id: 'E1',
     title: 'leaders that hear of each other give each name once',
-    points: 2,
+    points: 1,
     nodes: { l: 2 },
     seeds: SCRIPTED,
     lookAt: 'which names does a leader know that it has not given out itself?',
     run(cluster) {
       const { l1, l2 } = cluster.ids;
       const replicas = stateChecker(cluster);
-      const [name, first, second] = ['name', 'one', 'two'].map((each) =>
+      const [name = '', first = '', second = ''] = ['name', 'one', 'two'].map((each) =>
         randomName(cluster, each),
-      ) as [string, string, string];
+      );
       replicas.operateAndWait(l1, 'names', 'claim', name, first);
       replicas.sync('names', l1, l2);
       replicas.operateAndWait(l2, 'names', 'claim', name, second);
@@ -51,7 +53,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
   {
     id: 'E3',
     title: 'with old, late and repeated states, each loss is told once, and nobody else is told',
-    points: 3,
+    points: 2,
     nodes: { l: 3 },
     seeds: { test: 4, grade: 60 },
     lookAt: 'what does a leader conclude from a state that is older than what it knows?',
@@ -59,7 +61,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
       let atMs = 1;
       const steps = Array.from({ length: 40 }, (_, i) => {
         atMs += draw.pick([0, 1, 5, 20]);
-        const [node, to] = draw.shuffle([l1, l2, l3]) as [string, string];
+        const [node = '', to = ''] = draw.shuffle([l1, l2, l3]);
         if (draw.chance(0.5)) return { atMs, do: 'tell', type: 'names', from: node, to } as const;
         const args = [`name${draw.int(1, 5)}`, `account${i}`];
         return { atMs, do: 'operate', node, type: 'names', method: 'claim', args } as const;
@@ -71,5 +73,21 @@ export const names: readonly Scenario<CrdtContract>[] = [
       drainDelayedMessages(cluster);
       stateChecker(cluster).syncAll('names');
     },
+  },
+  {
+    id: 'E4',
+    title: 'every short history of one name and four leaders ends as it must',
+    points: 1,
+    nodes: { l: 4 },
+    lookAt: 'which of the claims does this leader know, and from whom has it heard of them?',
+    ...allNameHistories,
+  },
+  {
+    id: 'E5',
+    title: 'an account may have many names, and claims may have the same time',
+    points: 1,
+    seeds: { test: 45, grade: 90 },
+    lookAt: 'by what does your code tell two claims apart, and two losses?',
+    ...randomNameRuns,
   },
 ];

@@ -39,6 +39,34 @@ const unlessLost = (error: unknown) => {
   if (!(error instanceof RpcError)) throw error;
 };
 
+/**
+ * Copies plain data as `call` does, after passing each part of it through `convert`. Anything that
+ * is not plain data stays as it is, so that the grader can name it.
+ */
+function copyOf(original: unknown, convert = (part: unknown) => part): unknown {
+  const data = convert(original);
+  if (typeof data !== 'object' || data === null) return data;
+  if (Array.isArray(data)) return data.map((item) => copyOf(item, convert));
+  if (data instanceof Uint8Array) return data.slice();
+  if ((Object.getPrototypeOf(data) ?? Object.prototype) !== Object.prototype) return data;
+  const copy: Record<string, unknown> = {};
+  for (const [key, member] of Object.entries(data))
+    if (member !== undefined) copy[key] = copyOf(member, convert);
+  return copy;
+}
+
+/** The grader keeps what is saved as JSON, which has neither bytes nor `Infinity` and `NaN`. */
+function encode(part: unknown): unknown {
+  if (part instanceof Uint8Array) return { $bytes: [...part] };
+  return typeof part === 'number' && !Number.isFinite(part) ? { $number: String(part) } : part;
+}
+
+function decode(part: unknown): unknown {
+  if (typeof part !== 'object' || part === null) return part;
+  if ('$bytes' in part && Array.isArray(part.$bytes)) return Uint8Array.from(part.$bytes);
+  return '$number' in part ? Number(part.$number) : part;
+}
+
 // ── Parts A and E: states ────────────────────────────────────────────────────────────────────────
 
 interface Value {
@@ -77,17 +105,27 @@ class StateProgram {
   }
 
   send(type: TypeName, to: NodeId): void {
-    this.#node.call(to, 'state', this.save(type)).catch(unlessLost);
+    this.#node.call(to, 'state', this.#snapshotOf(type)).catch(unlessLost);
   }
 
   /** Returns the snapshot that a real replica would write to its disk. */
   save(type: TypeName): Snapshot {
-    return { type, known: this.#known.get(type) ?? [], state: this.#of(type).state() };
+    const snapshot = this.#snapshotOf(type);
+    return { ...snapshot, state: copyOf(snapshot.state, encode) };
   }
 
-  /** Merges a saved snapshot after a restart. */
-  load(saved: Snapshot): void {
-    this.#merge(saved, this.#node.id);
+  /** Merges a snapshot: its own after a restart, or one that the grader has kept of another node. */
+  load(saved: Snapshot, from = this.#node.id): void {
+    this.#merge({ ...saved, state: copyOf(saved.state, decode) }, from);
+  }
+
+  /** Lets the grader set the clocks of all replicas to the same time. */
+  wallClockMs(): number {
+    return Date.now();
+  }
+
+  #snapshotOf(type: TypeName): Snapshot {
+    return { type, known: this.#known.get(type) ?? [], state: this.#of(type).state() };
   }
 
   #merge({ type, known, state }: Snapshot, from: NodeId): void {
@@ -150,7 +188,7 @@ class TextProgram {
     this.#node = node;
     this.#text = new Text(node.id);
     node.serve('edits', ({ edits }) => {
-      this.load(edits);
+      this.#apply(edits);
       return null;
     });
   }
@@ -165,9 +203,8 @@ class TextProgram {
 
   #edited(edit: Omit<Reports['edits'], 'operation' | 'shows'>, operation: unknown): void {
     this.#node.emit('edits', { ...edit, operation, shows: this.#text.value() });
-    // Keep a deep copy, so that later changes to the operation object are not sent.
-    const copy: unknown = operation === undefined ? null : JSON.parse(JSON.stringify(operation));
-    this.#edits.push({ id: edit.id, operation: copy });
+    // The class may keep an operation and change it later, so it never shares one with `#edits`.
+    this.#edits.push({ id: edit.id, operation: copyOf(operation) ?? null });
   }
 
   send(to: NodeId): void {
@@ -175,15 +212,19 @@ class TextProgram {
   }
 
   save(): readonly Edit[] {
-    return this.#edits;
+    return this.#edits.map(({ id, operation }) => ({ id, operation: copyOf(operation, encode) }));
   }
 
-  load(edits: readonly Edit[]): void {
+  load(saved: readonly Edit[]): void {
+    this.#apply(saved.map(({ id, operation }) => ({ id, operation: copyOf(operation, decode) })));
+  }
+
+  #apply(edits: readonly Edit[]): void {
     const known = new Set(this.#edits.map(({ id }) => id));
     for (const edit of edits) {
       if (known.has(edit.id)) continue;
       this.#edits.push(edit);
-      this.#text.apply(edit.operation as never);
+      this.#text.apply(copyOf(edit.operation) as never);
       this.#node.emit('applies', { id: edit.id, shows: this.#text.value() });
     }
   }

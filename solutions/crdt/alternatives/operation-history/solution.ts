@@ -290,8 +290,8 @@ interface Delta {
 }
 
 interface SharedRpcs {
-  /** Merges a delta, and returns its `number` as the acknowledgement. */
-  take(args: { readonly life: string; readonly delta: Delta; readonly number: number }): number;
+  /** Merges a delta, and acknowledges it with the incarnation that has it now. */
+  take(args: { readonly life: string; readonly delta: Delta }): string;
 }
 
 export class DeltaSet implements SharedSetLike {
@@ -311,12 +311,10 @@ export class DeltaSet implements SharedSetLike {
     this.#node = node;
     this.#incarnation = `${node.id}.${crypto.randomUUID().slice(0, 6)}`;
     for (const peer of node.peers) this.#acknowledged.set(peer, -1);
-    node.serve('take', ({ life, delta, number }, from) => {
-      // A new or restarted peer has none of our deltas, so it needs the full state.
-      if (this.#incarnations.get(from) !== life) this.#acknowledged.set(from, -1);
-      this.#incarnations.set(from, life);
+    node.serve('take', ({ life, delta }, from) => {
+      this.#noteIncarnation(from, life);
       this.#join(delta);
-      return number;
+      return this.#incarnation;
     });
     void this.#runGossip();
   }
@@ -374,18 +372,30 @@ export class DeltaSet implements SharedSetLike {
   }
 
   async #runGossip(): Promise<void> {
-    for (;;) {
+    for (let round = 1; ; round++) {
       await sleep(150 + 100 * Math.random());
+      // A restarted peer has forgotten all newcomers, so they must speak even without news.
+      const isHeartbeat = round % 5 === 0;
       for (const [peer, last] of this.#acknowledged)
-        if (last < this.#lastDelta) void this.#send(peer, last);
+        if (last < this.#lastDelta || isHeartbeat) void this.#send(peer, last);
     }
   }
 
   async #send(peer: NodeId, last: number): Promise<void> {
-    const args = { life: this.#incarnation, delta: this.#since(last), number: this.#lastDelta };
-    const reply = await this.#node.call(peer, 'take', args, { timeoutMs: 140 }).catch(() => -1);
+    const number = this.#lastDelta;
+    const args = { life: this.#incarnation, delta: this.#since(last) };
+    const life = await this.#node.call(peer, 'take', args, { timeoutMs: 140 }).catch(() => null);
+    if (life === null) return;
+    this.#noteIncarnation(peer, life);
+    // The delta began after `last`, so it proves nothing about a peer that has less.
     const known = this.#acknowledged.get(peer) ?? -1;
-    if (reply >= 0 && known <= last) this.#acknowledged.set(peer, reply);
+    if (known >= last) this.#acknowledged.set(peer, Math.max(known, number));
+  }
+
+  /** A new or restarted peer has none of our deltas, so it needs the full state. */
+  #noteIncarnation(peer: NodeId, life: string): void {
+    if (this.#incarnations.get(peer) !== life) this.#acknowledged.set(peer, -1);
+    this.#incarnations.set(peer, life);
   }
 
   #since(last: number): Delta {

@@ -1,0 +1,40 @@
+/** Part B: the limits on messages and bytes. */
+import { lastCalls } from '../../kit/calls.ts';
+import { formatSeconds } from '../../kit/format.ts';
+import { MESSAGES_MAX, QUIET_BYTES_MAX } from '../contract.ts';
+import { TrafficMeter } from './traffic-meter.ts';
+import type { CrdtCluster } from './types.ts';
+
+/** Measures two seconds without operations, and returns the bytes per node and second. */
+export function expectQuiet(cluster: CrdtCluster): number {
+  const meter = new TrafficMeter(cluster);
+  cluster.run(2000);
+  expectMessageRate(cluster, meter, 'nobody published anything');
+  const bytesPerS = Math.round(meter.bytesPerS);
+  if (bytesPerS <= QUIET_BYTES_MAX) return bytesPerS;
+  return cluster.fail({
+    kind: 'contract',
+    ruleId: 'heavy',
+    rule: `While nobody publishes, a node sends at most ${QUIET_BYTES_MAX} bytes a second (contract, QUIET_BYTES_MAX)`,
+    evidence: `all nodes had the same 400 operations, and each sent ${bytesPerS} bytes a second`,
+    picture: lastCalls(cluster, {
+      title: 'that were answered',
+      pick: ({ reply }) => reply !== undefined,
+      rowsMax: 1,
+    }),
+  });
+}
+
+export function expectMessageRate(
+  cluster: CrdtCluster,
+  meter: TrafficMeter,
+  situation: string,
+): void {
+  const { node, messagesPerS } = meter.busiest;
+  cluster.expect(messagesPerS <= MESSAGES_MAX, {
+    kind: 'contract',
+    ruleId: 'chatty',
+    rule: `A node sends at most ${MESSAGES_MAX} messages a second (contract, MESSAGES_MAX)`,
+    evidence: `until ${formatSeconds(cluster.nowMs)} ${situation}, and ${node} sent ${Math.round(messagesPerS)} messages a second, requests and replies`,
+  });
+}

@@ -1,0 +1,32 @@
+/** Parts B and D: the groups of nodes that must make progress. */
+import type { Cluster, Connectivity, NodeId } from 'faultlab';
+
+export const runningNodes = (cluster: Cluster): NodeId[] =>
+  cluster.nodes.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
+
+const isNewcomer = (node: NodeId) => node.startsWith('j');
+
+/**
+ * Groups of at least two nodes, in which each reaches every other one directly. Each running node
+ * founds one, so they may overlap. Newcomers found none, as they do not know each other.
+ */
+export function connectedGroups({ running, areConnected }: Connectivity): NodeId[][] {
+  const groups = running
+    .filter((node) => !isNewcomer(node))
+    .map((founder) => {
+      const group = [founder];
+      for (const node of running)
+        if (node !== founder && group.every((member) => areConnected(member, node)))
+          group.push(node);
+      return group.sort();
+    })
+    .filter((group) => group.length > 1);
+  return [...new Map(groups.map((group) => [String(group), group])).values()];
+}
+
+/** `all`, `all but g4`, or the names of the members. */
+export function describeGroup({ nodes }: Cluster, group: readonly NodeId[]): string {
+  const others = nodes.filter((node) => !group.includes(node));
+  if (others.length === 0) return 'all';
+  return others.length === 1 && group.length > 2 ? `all but ${others}` : group.join(',');
+}

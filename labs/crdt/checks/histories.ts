@@ -1,0 +1,257 @@
+/**
+ * Parts A, C and E: all short histories on one element, or on a text of a few characters. Each
+ * history is one step of a plan, so shrinking finds the one that fails.
+ */
+import { type Draw, type NodeId, type NodeIds, planned } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import {
+  allHistories,
+  type HistoryScope,
+  type OperationsAfter,
+  type ShortHistory,
+  shareOfSeed,
+} from '../../kit/short-histories.ts';
+import type { TypeName } from '../contract.ts';
+import { type MethodCall, actions as stateActions, stateChecker } from './states.ts';
+import { reboot } from './steps.ts';
+import { textChecker } from './text.ts';
+import type { CrdtCluster } from './types.ts';
+
+/** A history is over within this time. */
+const HISTORY_MS = 20;
+
+const scope = (replicas: number, operations: number, merges: number, restarts = 0) => ({
+  replicas,
+  operations,
+  merges,
+  restarts,
+});
+
+/** Where a replica has many operations to choose from, only the smaller scopes are affordable. */
+const SMALL = [scope(3, 3, 1), scope(3, 3, 2), scope(2, 2, 2, 1)];
+const MEDIUM = [...SMALL, scope(2, 3, 2, 1), scope(2, 4, 3)];
+const LARGE = [...MEDIUM, scope(3, 3, 3), scope(3, 4, 2)];
+
+const enumerate = <Operation>(
+  scopes: readonly HistoryScope[],
+  operationsAfter: OperationsAfter<Operation>,
+) => scopes.flatMap((each) => allHistories(each, operationsAfter));
+
+// ── Values and names ─────────────────────────────────────────────────────────────────────────────
+
+interface StateHistory {
+  readonly type: TypeName;
+  readonly steps: ShortHistory<MethodCall>;
+}
+
+const call = (method: string, ...args: MethodCall['args']): MethodCall => ({ method, args });
+
+function stateHistories(
+  type: TypeName,
+  scopes: readonly HistoryScope[],
+  operationsAfter: OperationsAfter<MethodCall>,
+): StateHistory[] {
+  return enumerate(scopes, operationsAfter).map((steps) => ({ type, steps }));
+}
+
+/** The first call is all that a replica can do until it knows an operation. */
+const firstThenAny = (known: readonly MethodCall[], ...calls: MethodCall[]) =>
+  known.length === 0 ? calls.slice(0, 1) : calls;
+
+const valueHistories = () => [
+  ...stateHistories('counter', SMALL, () => [call('add', 3), call('add', -3)]),
+  ...stateHistories('set', LARGE, (known) =>
+    firstThenAny(known, call('add', 'element'), call('remove', 'element')),
+  ),
+  ...stateHistories('set', SMALL, (known) =>
+    firstThenAny(known, call('add', 'element'), call('clear')),
+  ),
+  ...stateHistories('register', LARGE, (_, i) => [call('write', `value${i}`)]),
+  ...stateHistories('register', SMALL, (known) =>
+    firstThenAny(known, call('write', 'same'), call('write', 'other')),
+  ),
+  ...stateHistories('map', MEDIUM, (known, i) =>
+    firstThenAny(known, call('set', 'key', `value${i}`), call('delete', 'key')),
+  ),
+  ...stateHistories('map', SMALL, (known) =>
+    firstThenAny(known, call('set', 'key', 'same'), call('delete', 'key')),
+  ),
+];
+
+const nameHistories = () =>
+  stateHistories('names', [scope(4, 3, 2), scope(4, 3, 3), scope(3, 4, 2)], (_, i) => [
+    call('claim', 'name', `account${'abcdefg'.charAt(i)}`),
+  ]);
+
+function runStateHistory(cluster: CrdtCluster, { nodes, type, steps }: Cast & StateHistory): void {
+  stateChecker(cluster).startOver();
+  runHistory(cluster, nodes, steps, {
+    operate: (node, operation) => stateActions.operate(cluster, { node, type, ...operation }),
+    snapshot: (node) => cluster.invoke(node, 'save', type),
+    mergesOldStatesAgain: true,
+  });
+}
+
+// ── Texts ────────────────────────────────────────────────────────────────────────────────────────
+
+/** Inserts `change` characters at a position, or deletes so many if it is negative. */
+interface Edit {
+  readonly at: number;
+  readonly change: number;
+}
+
+interface TextHistory {
+  /** The length of the text that all replicas have at first. */
+  readonly initialLength: number;
+  readonly steps: ShortHistory<Edit>;
+}
+
+/** Every change at every position. Where two replicas delete one character, the end is left out. */
+function textHistories(
+  { initialLength, changes }: { initialLength: number; changes: readonly number[] },
+  scopes: readonly HistoryScope[],
+): TextHistory[] {
+  const editsAfter = (known: readonly Edit[]) => {
+    const length = known.reduce((sum, { change }) => Math.max(0, sum + change), initialLength);
+    return changes.flatMap((change) =>
+      Array.from({ length: length + Math.min(0, change) + 1 }, (_, at) => ({ at, change })),
+    );
+  };
+  return enumerate(scopes, editsAfter).map((steps) => ({ initialLength, steps }));
+}
+
+const editHistories = () => [
+  ...textHistories({ initialLength: 2, changes: [1, 3, -1, -2] }, [scope(2, 2, 1)]),
+  ...textHistories({ initialLength: 1, changes: [1, -1] }, SMALL),
+  ...textHistories({ initialLength: 0, changes: [1, 2] }, [scope(3, 3, 1), scope(3, 3, 2)]),
+  ...textHistories({ initialLength: 0, changes: [1] }, [scope(3, 4, 2), scope(2, 3, 2, 1)]),
+];
+
+function runTextHistory(cluster: CrdtCluster, history: Cast & TextHistory): void {
+  const { nodes, initialLength, steps } = history;
+  const replicas = textChecker(cluster);
+  replicas.startOver();
+  const snapshot = (node: NodeId) => cluster.invoke(node, 'save');
+  if (initialLength > 0) {
+    const author = cluster.draw.pick(nodes);
+    replicas.insert(author, 0, replicas.freshWord(initialLength));
+    for (const node of nodes) cluster.invoke(node, 'load', snapshot(author) ?? []);
+  }
+  runHistory(cluster, nodes, steps, {
+    operate(node, { at, change }) {
+      const { length } = replicas.textOf(node);
+      if (change > 0) replicas.insert(node, Math.min(at, length), replicas.freshWord(change));
+      else if (at - change <= length) replicas.delete(node, at, -change);
+    },
+    snapshot,
+    mergesOldStatesAgain: false,
+  });
+}
+
+// ── Running a history ────────────────────────────────────────────────────────────────────────────
+
+/** The node that plays each replica of a history. */
+interface Cast {
+  readonly nodes: readonly NodeId[];
+}
+
+interface KeptState {
+  readonly of: NodeId;
+  readonly atMs: number;
+  readonly data: unknown;
+}
+
+interface Driver<Operation> {
+  operate(node: NodeId, operation: Operation): void;
+  snapshot(node: NodeId): unknown;
+  /** Edits arrive only once, but states may arrive again. */
+  readonly mergesOldStatesAgain: boolean;
+}
+
+/**
+ * Runs the steps. Then the other replicas merge the last state, so that all know the same
+ * operations, having learnt them in different orders. The checkers judge each step.
+ */
+function runHistory<Operation>(
+  cluster: CrdtCluster,
+  nodes: readonly NodeId[],
+  steps: ShortHistory<Operation>,
+  { operate, snapshot, mergesOldStatesAgain }: Driver<Operation>,
+): void {
+  const wanted = new Set(steps.map((step) => (step.do === 'operate' ? undefined : step.stateOf)));
+  const states = new Map<number | undefined, KeptState>();
+  const lastStepMs = new Map<NodeId, number>();
+  const merge = (node: NodeId, stateOf: number | undefined) => {
+    const state = states.get(stateOf);
+    if (state?.data === undefined) return;
+    if (state.atMs < (lastStepMs.get(state.of) ?? 0))
+      cluster.note(`${node} gets the state that ${state.of} had at ${formatSeconds(state.atMs)}`);
+    cluster.invoke(node, 'load', state.data, state.of);
+  };
+  const last = steps.length - 1;
+  for (const [index, step] of steps.entries()) {
+    const node = nodes[step.replica] ?? '';
+    cluster.run(1);
+    if (step.do === 'restart') reboot(cluster, node);
+    if (step.do === 'operate') operate(node, step.operation);
+    else merge(node, step.stateOf);
+    lastStepMs.set(node, cluster.nowMs);
+    if (wanted.has(index) || index === last)
+      states.set(index, { of: node, atMs: cluster.nowMs, data: snapshot(node) });
+  }
+  cluster.run(1);
+  const lastNode = states.get(last)?.of ?? '';
+  const replicaCount = Math.max(2, ...steps.map(({ replica }) => replica + 1));
+  for (const node of nodes.slice(0, replicaCount)) if (node !== lastNode) merge(node, last);
+  if (!mergesOldStatesAgain) return;
+  for (const [index, { of }] of states) if (of !== lastNode) merge(lastNode, index);
+}
+
+/**
+ * A plan that deals the histories out to `seeds` consecutive seeds. They are enumerated on first
+ * use, so that loading the lab stays fast.
+ */
+function dealOut<History>(list: () => readonly History[], seeds: number) {
+  let histories: readonly History[] | undefined;
+  return (draw: Draw, ids: NodeIds, seed: number) => {
+    histories ??= list();
+    return shareOfSeed(histories, seed, seeds).map((history, i) => ({
+      atMs: i * HISTORY_MS,
+      do: 'history' as const,
+      nodes: draw.shuffle(Object.values<NodeId>(ids)),
+      ...history,
+    }));
+  };
+}
+
+/** The seeds of a grading need not be consecutive, so it has more of them. */
+const inSeeds = (seeds: number) => ({
+  seeds: { test: seeds, grade: 2 * seeds },
+  prepare: (cluster: CrdtCluster) => void outputsOf(cluster),
+  run: (cluster: CrdtCluster) =>
+    cluster.sometimes('something was done', outputsOf(cluster).count > 0),
+});
+
+const outputsOf = (cluster: CrdtCluster) =>
+  cluster.state('outputs', () => {
+    const outputs = { count: 0 };
+    cluster.onEmit(() => outputs.count++);
+    return outputs;
+  });
+
+const SEEDS = { values: 16, names: 2, texts: 30 };
+
+export const allValueHistories = {
+  ...inSeeds(SEEDS.values),
+  ...planned({ history: runStateHistory }, dealOut(valueHistories, SEEDS.values)),
+};
+
+export const allNameHistories = {
+  ...inSeeds(SEEDS.names),
+  ...planned({ history: runStateHistory }, dealOut(nameHistories, SEEDS.names)),
+};
+
+export const allTextHistories = {
+  ...inSeeds(SEEDS.texts),
+  ...planned({ history: runTextHistory }, dealOut(editHistories, SEEDS.texts)),
+};

@@ -1,0 +1,142 @@
+/**
+ * Parts A, C and E: random runs that are longer than the enumerated histories. Each run first picks
+ * one type, a few inputs and the weights of its steps (swarm testing), so that many operations meet.
+ */
+import { type Draw, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
+import type { TypeName } from '../contract.ts';
+import { type MethodCall, actions as stateActions, stateChecker } from './states.ts';
+import { drainDelayedMessages, ODD_STRINGS } from './steps.ts';
+import { actions as textActions, textChecker } from './text.ts';
+import type { CrdtCluster } from './types.ts';
+
+export const VALUE_TYPES = ['counter', 'set', 'register', 'map'] as const;
+
+const AMOUNTS = [1, 1, -1, 0, 7, -7, 2 ** 32, -(2 ** 32)];
+
+interface Turn {
+  readonly atMs: number;
+  readonly kind: 'operate' | 'tell' | 'save' | 'revive';
+  readonly node: NodeId;
+  readonly to: NodeId;
+}
+
+/** Who does what kind of step, and when. The first and the last turn are operations. */
+function drawTurns(draw: Draw, ids: NodeIds, { hasRestarts }: { hasRestarts: boolean }): Turn[] {
+  const nodes = Object.values<NodeId>(ids);
+  const restartChance = hasRestarts ? draw.pick([0, 0.03, 0.1]) : 0;
+  const tellChance = draw.pick([0.3, 0.5, 0.7]);
+  const gapsMs = draw.pick([[0, 0, 0, 5], [0, 1, 5, 20], [10]]);
+  const drawKind = (): Turn['kind'] => {
+    if (draw.chance(2 * restartChance)) return draw.pick(['save', 'revive'] as const);
+    return draw.chance(tellChance) ? 'tell' : 'operate';
+  };
+  const length = draw.pick([15, 40, 40, 100]);
+  let atMs = 1;
+  return Array.from({ length }, (_, i) => {
+    const kind = i === 0 || i === length - 1 ? 'operate' : drawKind();
+    // Two lives never begin in the same millisecond, so the time of a boot can name a life.
+    atMs += Math.max(draw.pick(gapsMs), kind === 'revive' ? 1 : 0);
+    const [node = '', to = ''] = draw.shuffle(nodes);
+    return { atMs, kind, node, to };
+  });
+}
+
+const drawNetwork = (draw: Draw) =>
+  ({
+    atMs: 0,
+    do: 'network',
+    profile: { duplicateChance: 0.2, tailChance: draw.pick([0, 0.3, 0.7]), tailMs: 200 },
+  }) as const;
+
+const numbered = (word: string, length: number) =>
+  Array.from({ length }, (_, i) => `${word}${i + 1}`);
+
+/** Returns the generator of one run's calls. `i` is the number of the turn. */
+function drawCalls(draw: Draw, type: TypeName): (i: number) => MethodCall {
+  const drawOdd = () => draw.shuffle(ODD_STRINGS).slice(0, draw.pick([2, ODD_STRINGS.length]));
+  const keys = draw.chance(0.4) ? drawOdd() : numbered('key', draw.pick([1, 2, 3, 12]));
+  const values = draw.pick([numbered('value', 100), numbered('value', 2), drawOdd()]);
+  const names = numbered('name', draw.pick([1, 3, 12]));
+  const removalChance = draw.pick([0.2, 0.5]);
+  const clearChance = draw.pick([0, 0.3]);
+  const call = (method: string, ...args: MethodCall['args']) => ({ method, args });
+  const claims = new Set<string>();
+  const generators: Record<TypeName, (i: number) => MethodCall> = {
+    counter: () => call('add', draw.pick(AMOUNTS)),
+    set() {
+      if (!draw.chance(removalChance)) return call('add', draw.pick(keys));
+      return draw.chance(clearChance) ? call('clear') : call('remove', draw.pick(keys));
+    },
+    register: () => call('write', draw.pick(values)),
+    map: () =>
+      draw.chance(removalChance)
+        ? call('delete', draw.pick(keys))
+        : call('set', draw.pick(keys), draw.pick(values)),
+    // A few accounts ask for many names, but none asks for the same name twice.
+    names(i) {
+      const [name, regular] = [draw.pick(names), `account${draw.int(1, 3)}`];
+      const account = claims.has(`${name} ${regular}`) ? `account${10 + i}` : regular;
+      claims.add(`${name} ${account}`);
+      return call('claim', name, account);
+    },
+  };
+  return generators[type];
+}
+
+function randomStateRuns(types: readonly TypeName[]) {
+  return {
+    ...planned(stateActions, (draw, ids) => {
+      const type = draw.pick(types);
+      const drawCall = drawCalls(draw, type);
+      const turns = drawTurns(draw, ids, { hasRestarts: type !== 'names' });
+      const steps = turns.map(({ atMs, kind, node, to }, i): StepOf<typeof stateActions> => {
+        if (kind === 'operate') return { atMs, do: kind, node, type, ...drawCall(i) };
+        if (kind === 'tell') return { atMs, do: kind, type, from: node, to };
+        return kind === 'save' ? { atMs, do: kind, type, node } : { atMs, do: kind, node };
+      });
+      const clocks = draw.chance(0.5) ? [{ atMs: 0, do: 'alignClocks' } as const] : [];
+      return [drawNetwork(draw), ...clocks, ...steps];
+    }),
+    run(cluster: CrdtCluster) {
+      drainDelayedMessages(cluster);
+      for (const type of types) stateChecker(cluster).syncAll(type);
+    },
+  };
+}
+
+export const randomValueRuns = {
+  nodes: { r: 2 },
+  sizes: [{ r: 2 }, { r: 3 }, { r: 2 }, { r: 3 }, { r: 5 }],
+  ...randomStateRuns(VALUE_TYPES),
+};
+
+export const randomNameRuns = {
+  nodes: { l: 2 },
+  sizes: [{ l: 2 }, { l: 3 }, { l: 5 }],
+  ...randomStateRuns(['names']),
+};
+
+export const randomTextRuns = {
+  nodes: { t: 2 },
+  sizes: [{ t: 2 }, { t: 3 }, { t: 4 }],
+  ...planned(textActions, (draw, ids) => {
+    const style = draw.pick([{}, {}, {}, { alphabet: 'emoji' }, { alphabet: 'repeated' }] as const);
+    const lengths = draw.pick([[1], [1, 1, 2], [1, 3, 5]]);
+    const places = draw.pick([[0], [1], [0, 0.5, 1], undefined, undefined]);
+    const eraseChance = draw.pick([0, 0.25, 0.5]);
+    const turns = drawTurns(draw, ids, { hasRestarts: true });
+    const steps = turns.map(({ atMs, kind, node, to }, i): StepOf<typeof textActions> => {
+      if (kind === 'tell') return { atMs, do: kind, from: node, to };
+      if (kind !== 'operate') return { atMs, do: kind, node };
+      const where = places !== undefined && draw.chance(0.8) ? draw.pick(places) : draw.real(0, 1);
+      const edit = { atMs, node, where, letters: draw.pick(lengths) };
+      if (i < turns.length - 1 && draw.chance(eraseChance)) return { do: 'erase', ...edit };
+      return { do: 'type', ...edit, ...style, isKeyByKey: draw.chance(0.4) };
+    });
+    return [drawNetwork(draw), ...steps];
+  }),
+  run(cluster: CrdtCluster) {
+    drainDelayedMessages(cluster);
+    textChecker(cluster).syncAll();
+  },
+};

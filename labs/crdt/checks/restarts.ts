@@ -1,0 +1,102 @@
+/**
+ * Parts B and D: restarts that race with messages. A node loses its memory, while others still
+ * believe what its earlier life has told them.
+ */
+import type { Cluster, NodeId } from 'faultlab';
+import { restartAll } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { shareOfSeed } from '../../kit/short-histories.ts';
+import { LATEST_MESSAGE_MS } from '../contract.ts';
+import { reboot } from './steps.ts';
+
+export interface Workload {
+  operate(node: NodeId): void;
+  expectConvergence(): void;
+}
+
+/** Runs for `forMs`. A node that crashes is restarted before any message in flight reaches it. */
+export function restartAtOnce(cluster: Cluster, forMs: number): void {
+  const endMs = cluster.nowMs + forMs;
+  const isDown = (node: NodeId) => !cluster.isUp(node);
+  while (cluster.runUntil(() => cluster.nodes.some(isDown), endMs - cluster.nowMs))
+    restartAll(cluster);
+}
+
+/** Restarts a node, and returns when the fault that goes with the restart is over. */
+type Race = (cluster: Cluster, node: NodeId) => void;
+
+/** The node restarts when the `ordinal`-th message from or to it leaves, and that message is late. */
+const withLateMessage =
+  (side: 'from' | 'to', ordinal: number, delayMs: number): Race =>
+  (cluster, node) => {
+    let count = 0;
+    cluster.filter((message) =>
+      message[side] === node && ++count === ordinal ? delayMs : undefined,
+    );
+    if (cluster.runUntil(() => count >= ordinal, 1000))
+      cluster.note(`a message ${side} ${node} is ${delayMs} ms late`);
+    cluster.filter(undefined);
+    reboot(cluster, node);
+    cluster.run(delayMs);
+  };
+
+/** The node restarts when all is quiet, and its first messages, or those to it, are lost. */
+const behindCut =
+  (side: 'from' | 'to', forMs: number): Race =>
+  (cluster, node) => {
+    const others = without(cluster.nodes, node);
+    cluster.run(2000);
+    if (side === 'from') cluster.cut(node, others);
+    else cluster.cut(others, node);
+    reboot(cluster, node);
+    cluster.run(forMs);
+    cluster.heal();
+  };
+
+const RACES = (['from', 'to'] as const).flatMap((side) => [
+  ...[1, 2, 3].flatMap((ordinal) =>
+    [20, 90, 250, 450, 900].map((delayMs) => withLateMessage(side, ordinal, delayMs)),
+  ),
+  ...[100, 1500, 12_000].map((forMs) => behindCut(side, forMs)),
+]);
+
+/** So many consecutive seeds run all races. It is prime, so that each race meets each size. */
+const SEEDS_FOR_ALL_RACES = 7;
+
+/**
+ * Runs this seed's share of the races. No operation follows a restart until all have converged,
+ * because a new operation often repairs what the race has broken.
+ */
+export function raceRestarts(cluster: Cluster, { operate, expectConvergence }: Workload): void {
+  for (const race of shareOfSeed(RACES, cluster.seed, SEEDS_FOR_ALL_RACES)) {
+    const [node = '', other = ''] = cluster.draw.shuffle(cluster.nodes);
+    operate(cluster.draw.pick([node, other, other]));
+    race(cluster, node);
+    expectConvergence();
+  }
+}
+
+/**
+ * Restarts one node after another while all messages are late or repeated, so that each life gets
+ * some that were meant for the one before, and the others get some of a life that is over.
+ */
+export function restartAmidOldMessages(cluster: Cluster, { operate }: Workload): void {
+  const { draw, nodes } = cluster;
+  const latestMs = draw.pick([200, 900, 2500, LATEST_MESSAGE_MS]);
+  const lateChance = draw.pick([0, 0.3, 0.7]);
+  cluster.note(`messages are late or arrive again, by up to ${latestMs} ms`);
+  cluster.filter(() => {
+    const delayMs = draw.int(1, latestMs);
+    return draw.chance(lateChance) ? delayMs : { duplicateAfterMs: delayMs };
+  });
+  for (const node of draw.shuffle(nodes).slice(draw.int(0, nodes.length - 1))) {
+    for (let i = 0; i < 6; i++) {
+      operate(draw.pick(nodes));
+      cluster.run(draw.pick([20, 200, 500]));
+    }
+    reboot(cluster, node);
+    if (draw.chance(0.5)) operate(node);
+  }
+  cluster.filter(undefined);
+  cluster.run(latestMs);
+}

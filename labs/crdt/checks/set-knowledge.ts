@@ -1,0 +1,127 @@
+/**
+ * Part D: what each replica of the shared set must show. Its messages are the student's own, so
+ * the grader cannot read what a replica knows. It keeps two bounds instead:
+ *
+ * - A replica *may* know a change if a chain of messages leads from the change to it.
+ * - It *does* know a change that it made, that alone explains what it shows, or that another
+ *   replica knew when the two were in contact for `SYNC_MS`.
+ */
+import type { Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
+
+export interface Change {
+  /** Changes are numbered across all replicas. */
+  readonly number: number;
+  readonly node: NodeId;
+  readonly atMs: number;
+}
+
+export interface Addition extends Change {
+  /** The replicas that know it, in their current lives. */
+  readonly knownBy: Set<NodeId>;
+  /** The replicas that know that it is undone. */
+  readonly undoneOn: Set<NodeId>;
+  /** The first removal that may have known of it. */
+  removal?: Change;
+}
+
+/** An element that a replica must show because of `addition`, or that none of them justifies. */
+export type Anomaly =
+  | { readonly kind: 'lost'; readonly element: string; readonly addition: Addition }
+  | { readonly kind: 'back'; readonly element: string; readonly addition: Addition | undefined };
+
+/** For each replica, the number of its last change that may be known: a vector clock. */
+type Horizon = ReadonlyMap<NodeId, number>;
+export type Horizons = Map<NodeId, Horizon>;
+
+const NOTHING: Horizon = new Map();
+
+export const horizonsOf = (run: Pick<InvariantContext, 'state'>): Horizons =>
+  run.state('horizons', () => new Map());
+
+/** Lets the horizons travel with the messages. A crash keeps them, as a replica has a disk. */
+export function trackHorizons(): Invariant {
+  const carried = new WeakMap<WireMessage, Horizon>();
+  return {
+    name: 'tracks what replicas may know',
+    onSend(message, context) {
+      carried.set(message, horizonsOf(context).get(message.from) ?? NOTHING);
+    },
+    onDeliver(message, context) {
+      const horizons = horizonsOf(context);
+      for (const [node, number] of carried.get(message) ?? NOTHING) {
+        const own = horizons.get(message.to) ?? NOTHING;
+        if (number > (own.get(node) ?? 0)) horizons.set(message.to, new Map(own).set(node, number));
+      }
+    },
+  };
+}
+
+export class SetKnowledge {
+  readonly #horizons: Horizons;
+  readonly #additions = new Map<string, Addition[]>();
+  #changeCount = 0;
+
+  constructor(horizons: Horizons) {
+    this.#horizons = horizons;
+  }
+
+  onAdd(node: NodeId, element: string, atMs: number): void {
+    const change = this.#newChange(node, atMs);
+    const addition = { ...change, knownBy: new Set([node]), undoneOn: new Set<NodeId>() };
+    this.#additions.set(element, [...(this.#additions.get(element) ?? []), addition]);
+  }
+
+  onRemove(node: NodeId, element: string, atMs: number): void {
+    const removal = this.#newChange(node, atMs);
+    for (const addition of this.#additions.get(element) ?? []) {
+      if (this.#mayKnow(node, addition)) addition.removal ??= removal;
+      if (addition.knownBy.has(node)) addition.undoneOn.add(node);
+    }
+  }
+
+  onBoot(node: NodeId): void {
+    for (const { knownBy, undoneOn } of this.#allAdditions()) {
+      knownBy.delete(node);
+      undoneOn.delete(node);
+    }
+  }
+
+  /** Records that each of these replicas knows what any of them knew. */
+  onContact(group: readonly NodeId[]): void {
+    for (const { knownBy, undoneOn } of this.#allAdditions())
+      for (const nodes of [knownBy, undoneOn])
+        if (group.some((node) => nodes.has(node))) for (const node of group) nodes.add(node);
+  }
+
+  /** Learns from the elements that a replica shows, and returns the first one that is wrong. */
+  observe(node: NodeId, shown: ReadonlySet<string>): Anomaly | undefined {
+    for (const element of shown) {
+      const additions = this.#additions.get(element) ?? [];
+      const possible = additions.filter((each) => this.#mayKnow(node, each));
+      const [cause, otherCause] = possible.filter(({ undoneOn }) => !undoneOn.has(node));
+      if (cause === undefined) return { kind: 'back', element, addition: possible.at(-1) };
+      if (otherCause === undefined) cause.knownBy.add(node);
+    }
+    for (const [element, additions] of this.#additions)
+      for (const addition of additions) {
+        if (!addition.knownBy.has(node) || shown.has(element)) continue;
+        if (addition.removal === undefined) return { kind: 'lost', element, addition };
+        addition.undoneOn.add(node);
+      }
+    return undefined;
+  }
+
+  #newChange(node: NodeId, atMs: number): Change {
+    const number = ++this.#changeCount;
+    this.#horizons.set(node, new Map(this.#horizons.get(node)).set(node, number));
+    return { number, node, atMs };
+  }
+
+  #mayKnow(node: NodeId, change: Change): boolean {
+    return (this.#horizons.get(node)?.get(change.node) ?? 0) >= change.number;
+  }
+
+  #allAdditions(): Addition[] {
+    return [...this.#additions.values()].flat();
+  }
+}

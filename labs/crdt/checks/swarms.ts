@@ -1,0 +1,40 @@
+/** Parts B and D: random operations and faults from the whole envelope. */
+import { swarm } from 'faultlab';
+import { gossipClauses, sharedSetClauses } from './clauses.ts';
+import { gossipEnvelope, sharedSetEnvelope } from './envelope.ts';
+import { gossipChecker } from './gossip.ts';
+import { sharedSetChecker } from './shared-set.ts';
+import { spell } from './steps.ts';
+
+/** A round of gossip takes some hundred milliseconds, so a run is busy for several of them. */
+const scale = { startMs: [10, 1000], busyMs: [1000, 3000, 6000], operations: [2, 5, 12, 40] };
+
+export const gossipSwarm = swarm({
+  envelope: gossipEnvelope,
+  clauses: gossipClauses,
+  scale,
+  operate(cluster, { suffix }, draw) {
+    const node = draw.pick(cluster.nodes);
+    gossipChecker(cluster).publish(node, suffix);
+    return node;
+  },
+});
+
+export const sharedSetSwarm = swarm({
+  envelope: sharedSetEnvelope,
+  clauses: sharedSetClauses,
+  scale,
+  operate(cluster, { kind, element }, draw) {
+    const node = draw.pick(cluster.nodes);
+    const replicas = sharedSetChecker(cluster);
+    for (const each of cluster.nodes) replicas.elementsOf(each);
+    const shown = [...replicas.elementsOf(node)].sort();
+    if (kind === 'burst') replicas.churn(node, draw.pick([3, 6, 12, 70]));
+    else if (kind === 'add' && draw.chance(0.4))
+      replicas.change(node, kind, replicas.freshElement());
+    else if (kind === 'remove' && shown.length > 0 && draw.chance(0.6))
+      replicas.change(node, kind, draw.pick(shown));
+    else replicas.change(node, kind, spell(cluster, element));
+    return node;
+  },
+});

@@ -1,0 +1,239 @@
+/**
+ * The specification of the text of part C, checked after each edit that a replica makes or applies.
+ * As long as no character is typed twice, each one can be tracked: its order relative to every
+ * other, and the word that it belongs to. Here a character is a code point, so an emoji is one.
+ */
+import { type Failure, type NodeId, StrongConvergence } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import type { Reports } from '../contract.ts';
+import { drawTexts, type Frame } from '../feedback/text-picture.ts';
+import type { CrdtCluster } from './types.ts';
+
+interface Edit {
+  readonly node: NodeId;
+  readonly atMs: number;
+  readonly typed: string;
+  readonly deleted: string;
+  /** The ids of the edits that its replica knew. */
+  readonly known: ReadonlySet<number>;
+}
+
+interface Replica {
+  text: string;
+  /** The ids of the edits that it knows. */
+  readonly known: Set<number>;
+  /** How often these edits have typed and deleted each character. */
+  readonly counts: Map<string, { typed: number; deleted: number }>;
+  /** The character that was typed here last, unless another edit has happened since. */
+  lastTyped: string | undefined;
+}
+
+export class TextSpecification {
+  readonly #cluster: CrdtCluster;
+  readonly #edits = new Map<number, Edit>();
+  readonly #replicas = new Map<NodeId, Replica>();
+  readonly #frames: Frame[] = [];
+  readonly #convergence = new StrongConvergence();
+  /** The id of the edit that typed each character. */
+  readonly #typedBy = new Map<string, number>();
+  /** For each character, those that a replica has shown somewhere behind it. */
+  readonly #shownBehind = new Map<string, Set<string>>();
+  /** For each character, the next one of the word that was typed in one go. */
+  readonly #nextInWord = new Map<string, string>();
+  #hasRepeatedCharacter = false;
+
+  constructor(cluster: CrdtCluster) {
+    this.#cluster = cluster;
+  }
+
+  textOf(node: NodeId): string {
+    return this.#replicaOf(node).text;
+  }
+
+  knownCountOf(node: NodeId): number {
+    return this.#replicaOf(node).known.size;
+  }
+
+  picture(): string[] {
+    return drawTexts(this.#cluster.nodes, this.#frames);
+  }
+
+  onBoot(node: NodeId): void {
+    this.#replicas.delete(node);
+    this.#convergence.reset(node);
+  }
+
+  onEdit(node: NodeId, { id, at, text = '', count = 0, shows }: Reports['edits']): void {
+    this.#expectString(node, shows);
+    const replica = this.#replicaOf(node);
+    const before = replica.text;
+    const expected = before.slice(0, at) + text + before.slice(at + count);
+    const atMs = this.#cluster.nowMs;
+    if (shows !== expected)
+      this.#fail({
+        ruleId: 'elsewhere',
+        rule: 'What somebody types or deletes is where they do it (contract, TextLike.insert and delete)',
+        evidence: `${node} showed "${before}" at ${formatSeconds(atMs)}, where somebody ${count > 0 ? `deleted ${count}` : `typed "${text}"`} at ${at}; now it shows "${shows}", not "${expected}"`,
+        lookAt: hasEmoji(before)
+          ? 'an emoji takes two positions, as in text.length: how many does it take in your code?'
+          : 'which of the characters behind the same one comes first, and does this replica know all of them?',
+      });
+    const deleted = before.slice(at, at + count);
+    this.#edits.set(id, { node, atMs, typed: text, deleted, known: new Set(replica.known) });
+    const continuesWord = before.slice(0, at).endsWith(replica.lastTyped ?? '');
+    let previous = continuesWord ? replica.lastTyped : undefined;
+    for (const character of text) {
+      if (this.#typedBy.has(character)) this.#hasRepeatedCharacter = true;
+      this.#typedBy.set(character, id);
+      if (previous !== undefined) this.#nextInWord.set(previous, character);
+      previous = character;
+    }
+    this.onApply(node, { id, shows });
+    replica.lastTyped = text === '' ? undefined : previous;
+  }
+
+  onApply(node: NodeId, { id, shows: text }: Reports['applies']): void {
+    this.#expectString(node, text);
+    const replica = this.#replicaOf(node);
+    const before = replica.text;
+    if (text !== before) this.#frames.push({ atMs: this.#cluster.nowMs, node, text });
+    replica.text = text;
+    replica.lastTyped = undefined;
+    this.#learn(replica, id);
+    this.#expectCharacters(node, replica);
+    if (!this.#hasRepeatedCharacter) {
+      this.#expectOrder(node, [...before], [...text]);
+      this.#expectWholeWords(node, [...text]);
+    }
+    const divergence = this.#convergence.deliver(node, String(id), text);
+    if (divergence !== undefined)
+      this.#fail({
+        ruleId: 'texts-differ',
+        rule: 'Replicas that know the same edits show the same text (contract, TextLike)',
+        evidence: `at ${formatSeconds(this.#cluster.nowMs)} ${divergence}`,
+      });
+  }
+
+  #replicaOf(node: NodeId): Replica {
+    let replica = this.#replicas.get(node);
+    if (replica === undefined) {
+      replica = { text: '', known: new Set(), counts: new Map(), lastTyped: undefined };
+      this.#replicas.set(node, replica);
+    }
+    return replica;
+  }
+
+  #learn({ known, counts }: Replica, id: number): void {
+    known.add(id);
+    for (const kind of ['typed', 'deleted'] as const)
+      for (const character of this.#edits.get(id)?.[kind] ?? '') {
+        const count = counts.get(character) ?? { typed: 0, deleted: 0 };
+        count[kind]++;
+        counts.set(character, count);
+      }
+  }
+
+  #expectString(node: NodeId, shows: unknown): void {
+    if (typeof shows === 'string') return;
+    this.#cluster.fail({
+      kind: 'contract',
+      ruleId: 'no-value',
+      rule: 'The value of a text is a string (contract, TextLike.value)',
+      evidence: `${node} shows ${JSON.stringify(shows)} at ${formatSeconds(this.#cluster.nowMs)}`,
+      lookAt: 'what does value return here?',
+    });
+  }
+
+  /** Several deletions of a repeated character may have hit the same one, so it has two bounds. */
+  #expectCharacters(node: NodeId, { text, counts }: Replica): void {
+    const shown = new Map<string, number>();
+    for (const character of text) shown.set(character, (shown.get(character) ?? 0) + 1);
+    for (const [character, { typed, deleted }] of counts)
+      if ((shown.get(character) ?? 0) < typed - deleted)
+        this.#failCharacter(node, character, 'without');
+    for (const [character, count] of shown) {
+      const { typed = 0, deleted = 0 } = counts.get(character) ?? {};
+      if (count > typed - Math.min(1, deleted)) this.#failCharacter(node, character, 'with');
+    }
+  }
+
+  #failCharacter(node: NodeId, character: string, has: 'with' | 'without'): never {
+    const { text, known } = this.#replicaOf(node);
+    const edits = [...known].flatMap((id) => this.#edits.get(id) ?? []);
+    const facts = (['typed', 'deleted'] as const).map((kind) => {
+      const events = edits
+        .filter((edit) => edit[kind].includes(character))
+        .map((edit) => `${edit.node} ${kind} it at ${formatSeconds(edit.atMs)}`);
+      return events.slice(-3).join(', ') || `nobody has ${kind} it`;
+    });
+    const quantity = has === 'with' ? 'once too often' : 'once too seldom';
+    const wrong = this.#hasRepeatedCharacter
+      ? `with "${character}" ${quantity}`
+      : `${has} "${character}"`;
+    return this.#fail({
+      ruleId: 'characters',
+      rule: 'A text has the characters that were typed and not deleted, each once (contract, TextLike)',
+      evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, ${wrong}; ${facts.join(', and ')}`,
+      lookAt: 'how does an edit name its characters, and does every replica find the same ones?',
+    });
+  }
+
+  /**
+   * Any two characters have the same relative order at all times and on all replicas (Attiya et
+   * al. 2016). If the old characters have kept their order, only pairs with a new one are new.
+   */
+  #expectOrder(node: NodeId, before: readonly string[], now: readonly string[]): void {
+    const positions = new Map(before.map((character, i) => [character, i]));
+    const kept = now.map((character) => positions.get(character)).filter((i) => i !== undefined);
+    const hasKeptOrder = kept.every((position, i) => position > (kept[i - 1] ?? -1));
+    for (const [i, character] of now.entries()) {
+      if (hasKeptOrder && positions.has(character)) continue;
+      for (const other of now.slice(0, i)) this.#recordOrder(node, other, character);
+      for (const other of now.slice(i + 1)) this.#recordOrder(node, character, other);
+    }
+  }
+
+  #recordOrder(node: NodeId, first: string, second: string): void {
+    const behind = this.#shownBehind.get(first) ?? new Set();
+    this.#shownBehind.set(first, behind.add(second));
+    if (!this.#shownBehind.get(second)?.has(first)) return;
+    const frame = this.#frames.find(
+      ({ text }) => text.includes(second) && text.indexOf(second) < text.indexOf(first),
+    );
+    this.#fail({
+      ruleId: 'sides',
+      rule: 'Two characters never change sides (Attiya et al. 2016; handout, The contract)',
+      evidence: `${node} shows "${this.textOf(node)}" at ${formatSeconds(this.#cluster.nowMs)}, with "${first}" before "${second}"; ${frame?.node} showed "${frame?.text}" at ${formatSeconds(frame?.atMs ?? 0)}`,
+      lookAt: 'does the order of two characters depend on what else has arrived by then?',
+    });
+  }
+
+  /** Only somebody who has seen a character of a word can type between it and the next one. */
+  #expectWholeWords(node: NodeId, text: readonly string[]): void {
+    for (const [i, character] of text.entries()) {
+      const next = this.#nextInWord.get(character);
+      if (next === undefined || next === text[i + 1]) continue;
+      const id = this.#typedBy.get(character) ?? 0;
+      const intruder = text
+        .slice(i + 1, Math.max(0, text.indexOf(next)))
+        .find((other) => !this.#editOf(other)?.known.has(id));
+      if (intruder === undefined) continue;
+      this.#fail({
+        ruleId: 'torn',
+        rule: 'What somebody types from left to right stays together (handout, The contract)',
+        evidence: `${node} shows "${text.join('')}" at ${formatSeconds(this.#cluster.nowMs)}; ${this.#editOf(character)?.node} typed "${character}${next}" in one go, and ${this.#editOf(intruder)?.node} had not seen that when it typed "${intruder}"`,
+        lookAt: 'what does the second character of a word stand behind?',
+      });
+    }
+  }
+
+  #editOf(character: string): Edit | undefined {
+    return this.#edits.get(this.#typedBy.get(character) ?? 0);
+  }
+
+  #fail(failure: Omit<Failure, 'kind' | 'picture'>): never {
+    return this.#cluster.fail({ kind: 'safety', ...failure, picture: this.picture() });
+  }
+}
+
+const hasEmoji = (text: string) => [...text].length < text.length;
