@@ -104,9 +104,10 @@ export function matrixLines(scenarios: readonly string[], rows: readonly MatrixR
     return `${truncate(row.name).padEnd(name)}  ${marks(row)}  ${row.killedBy}${isKilledByItsScenario ? '' : ' !'}`;
   });
   const total = `${'bugs found'.padEnd(name)}  `;
-  const soleKillerIds = scenarios.filter((id) => rows.some((row) => soleKillerOf(row) === id));
+  const fullRows = rows.filter((row) => scenarios.every((id) => row.firstKillingSeed.has(id)));
+  const soleKillerIds = scenarios.filter((id) => fullRows.some((row) => soleKillerOf(row) === id));
   const withoutKills = scenarios.filter((id) =>
-    rows.every((row) => (row.firstKillingSeed.get(id) ?? 0) === 0),
+    rows.every((row) => row.firstKillingSeed.has(id) && !row.firstKillingSeed.get(id)),
   );
   return [
     ...headerLines,
@@ -124,7 +125,7 @@ export const MATRIX_LEGEND = [
 ];
 
 function markOf({ firstKillingSeed }: MatrixRow, scenario: string): string {
-  if (!firstKillingSeed.has(scenario)) return ' ';
+  if (!firstKillingSeed.has(scenario)) return '-';
   const seed = firstKillingSeed.get(scenario);
   if (seed === undefined) return '?';
   return seed === 0 ? '·' : seed === 1 ? '●' : '○';

@@ -6,8 +6,8 @@
  *     npm run mutants [-- --lab SLUG --mutant NAME,NAME --scenario ID,ID --new --kills --update]
  *
  * Without further options all cells are run. Otherwise `--mutant` selects rows, `--scenario`
- * columns, `--new` the cells that the file lacks, and `--kills` those and every kill that it
- * claims. Cells that are not run are taken from the file. `--update` writes the file.
+ * columns, `--new` the cells that the file lacks, and `--kills` every kill that it claims and
+ * each mutant's own scenario. Cells that are not run are taken from the file. `--update` writes the file.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -74,8 +74,11 @@ function isUnaffected(
   return edit.every(({ file }) => (scenario.shipped ? shipped.includes(file) : file === entry));
 }
 
-/** The first killing seed of a cell that need not be run (0: none), or undefined. */
-type KnownCell = (mutant: Mutant, scenario: Scenario) => number | undefined;
+/**
+ * The first killing seed of a cell that need not be run (0: none); `skipped` for one that is not
+ * known and stays so; undefined for one that must be run.
+ */
+type KnownCell = (mutant: Mutant, scenario: Scenario) => number | 'skipped' | undefined;
 
 /**
  * Runs the cells that are not known. Returns all rows, and the names of those in which something
@@ -88,12 +91,17 @@ async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCe
     killedBy: mutant.killedBy,
     edit: mutant.edit,
     firstKillingSeed: new Map(
-      scenarios.map((scenario) => [scenario.id, knownCell(mutant, scenario)]),
+      scenarios.flatMap((scenario) => {
+        const cell = knownCell(mutant, scenario);
+        return cell === 'skipped' ? [] : [[scenario.id, cell] as const];
+      }),
     ),
   }));
   const tasks = rows.flatMap((row) => {
     const open = scenarios
-      .filter(({ id }) => row.firstKillingSeed.get(id) === undefined)
+      .filter(
+        ({ id }) => row.firstKillingSeed.has(id) && row.firstKillingSeed.get(id) === undefined,
+      )
       .map((scenario) => ({ id: scenario.id, seeds: seedCounts(lab, scenario).test }));
     return open.length === 0
       ? []
@@ -126,8 +134,12 @@ function knownCellsOf(
   return (mutant, scenario) => {
     if (isUnaffected(lab, mutant, scenario)) return 0;
     if (runsAllCells || rows.has(mutant.name) || columns.has(scenario.id)) return undefined;
-    const seed = recorded.get(mutant.name)?.get(scenario.id);
-    return options.kills && seed !== 0 ? undefined : seed;
+    const row = recorded.get(mutant.name);
+    if (row?.has(scenario.id)) {
+      const seed = row.get(scenario.id);
+      return options.kills && seed !== 0 ? undefined : seed;
+    }
+    return options.new || scenario.id === mutant.killedBy ? undefined : 'skipped';
   };
 }
 
@@ -150,7 +162,8 @@ async function checkLab(lab: SimulatedLab, all: readonly Mutant[]): Promise<bool
     ({ name, equivalent }) => equivalent === undefined && (hasAllRows || selected.has(name)),
   );
   console.log(`${lab.slug}: mutants × ${scenariosOf(lab).length} scenarios, seeds of lab test`);
-  const { rows, rerun } = await fillMatrix(lab, mutants, knownCellsOf(lab, names, selected));
+  const rowNames = all.filter(({ equivalent }) => equivalent === undefined).map(({ name }) => name);
+  const { rows, rerun } = await fillMatrix(lab, mutants, knownCellsOf(lab, rowNames, selected));
   const isFileCurrent = !hasAllRows || syncFile(lab, rows);
 
   const missed = rows.filter((row) => rerun.has(row.name) && !isKilledByItsScenario(row));

@@ -4,8 +4,13 @@
  */
 import type { MatrixRow } from '../../grader/authoring/matrix.ts';
 
-/** The file does not say which later seed it was. Undecided cells are not read. */
-const SEED_OF: Readonly<Record<string, number>> = { '·': 0, '●': 1, '○': 2 };
+/** The file does not say which later seed it was. An undecided cell has no seed. */
+const SEED_OF: Readonly<Record<string, number | undefined>> = {
+  '·': 0,
+  '●': 1,
+  '○': 2,
+  '?': undefined,
+};
 
 /** The cells of these mutants, by name. A shortened name that matches several is ignored. */
 export function parseMatrix(
@@ -31,8 +36,10 @@ export function parseMatrix(
     );
     if (name === undefined || others.length > 0) continue;
     if (rows.filter(([other]) => other === label).length > 1) continue;
-    const seeds = [...marks].map((mark, column) => [idAt(column), SEED_OF[mark]] as const);
-    cells.set(name, new Map(seeds.filter(([, seed]) => seed !== undefined)));
+    const seeds = [...marks].flatMap((mark, column) =>
+      mark in SEED_OF ? [[idAt(column), SEED_OF[mark]] as const] : [],
+    );
+    cells.set(name, new Map(seeds));
   }
   return cells;
 }
