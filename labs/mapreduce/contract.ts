@@ -93,10 +93,10 @@ export interface Run {
 
 /** What the given files report to the grader. Your code reports nothing. */
 export interface Outputs {
-  /** A function begins on this worker. */
-  begins: Run;
-  /** A function has ended on this worker. */
-  ends: Run;
+  /** A function begins on this worker. `size` counts the words or the pairs that it was given. */
+  begins: Run & { readonly size: number };
+  /** A function has ended on this worker. `digest` is a hash of its result. */
+  ends: Run & { readonly digest: number };
   /** A file of `f1` has a new content or a new name. `by` is the node that sent the request. */
   holds: { readonly name: string; readonly text: string; readonly by: NodeId };
 }
@@ -120,7 +120,8 @@ export interface CoordinatorLike {
    * the caller, which takes them away. The caller submits one job after another.
    *
    * Part D: the coordinator may crash before this resolves. The caller then calls again with the
-   * same job, as soon as the coordinator is back.
+   * same job, as soon as the coordinator is back. It never calls twice in one life of the
+   * coordinator with the same job.
    */
   run(job: Job): Promise<void>;
   inspect(): CoordinatorState;

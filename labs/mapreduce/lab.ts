@@ -1,13 +1,18 @@
 /** MapReduce: the definition of the lab. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
 import { phases } from './scenarios/a-phases.ts';
 import { leases } from './scenarios/b-leases.ts';
+import { worstMoments } from './scenarios/b-worst-moments.ts';
+import { races } from './scenarios/c-races.ts';
 import { zombies } from './scenarios/c-zombies.ts';
 import { restarts } from './scenarios/d-restarts.ts';
+import { hunts } from './scenarios/h-swarm.ts';
 
 export default defineLab({
   slug: 'mapreduce',
@@ -17,7 +22,7 @@ export default defineLab({
   entry: 'worker.ts',
   program: 'main.ts',
   given: ['contract.ts', 'files.ts', 'jobs.ts', 'main.ts'],
-  sealed: ['files.ts'],
+  sealed: ['files.ts', 'jobs.ts'],
   methods: { m: ['run', 'inspect'], f: ['put', 'take'], w: [] },
   peers: { m: ['f'], w: ['m', 'f', 'w'], f: [] },
   randomize: { names: ['w'], clocksApartMs: 60_000 },
@@ -25,11 +30,19 @@ export default defineLab({
   hours: '8–12',
   outputFormatters,
   explain,
+  clauses,
+  envelope,
   invariants,
+  hunts,
   parts: [
     { id: 'A', title: 'One phase after another', scenarios: phases },
-    { id: 'B', title: 'Crashes and lost disks', needs: ['A'], scenarios: leases },
-    { id: 'C', title: 'Zombies and stragglers', needs: ['B'], scenarios: zombies },
+    {
+      id: 'B',
+      title: 'Crashes and lost disks',
+      needs: ['A'],
+      scenarios: [...leases, ...worstMoments],
+    },
+    { id: 'C', title: 'Zombies and stragglers', needs: ['B'], scenarios: [...zombies, ...races] },
     { id: 'D', title: 'The coordinator restarts', needs: ['C'], scenarios: restarts },
   ],
 });

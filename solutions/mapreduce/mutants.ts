@@ -10,6 +10,7 @@ const worker = mutantsIn('worker.ts');
 
 const edit = (file: string) => (find: string, replace: string) => ({ file, find, replace });
 const inCoordinator = edit('coordinator.ts');
+const inJournal = edit('journal.ts');
 const inWorker = edit('worker.ts');
 
 export default defineMutants([
@@ -62,6 +63,89 @@ export default defineMutants([
     killedBy: 'A4',
     find: 'const IDLE_MS = 100;',
     replace: 'const IDLE_MS = 5;',
+  }),
+  {
+    name: 'coordinator-computes',
+    bug: 'The coordinator computes the outputs itself, and the workers run the map function on nothing.',
+    killedBy: 'A1',
+    edit: [
+      inCoordinator(
+        'import { Journal }',
+        "import { mapped, reduced } from './jobs.ts';\nimport { Journal }",
+      ),
+      inCoordinator(
+        '    const args = { from: draftOf(attempt),',
+        "    const read = (name: string) => this.#node.call(FILES, 'read', { name });\n    const inputs = await Promise.all(work.job.inputs.map(read));\n    const text = reduced(work.job, inputs.flatMap((input, map) => mapped(work.job, map, input.text)[task]));\n    for (let at = 0; at < text.length; at += 256)\n      await this.#node.call(FILES, 'write', { name: draftOf(attempt), at, text: text.slice(at, at + 256) });\n    const args = { from: draftOf(attempt),",
+      ),
+      inWorker("input.ok ? input.text : ''", "''"),
+    ],
+  },
+  worker('pairs-in-the-report', {
+    bug: 'A worker sends a copy of its pairs to the coordinator, in case its disk is lost.',
+    killedBy: 'A1',
+    find: '      await disk.fsync(attempt);\n',
+    replace:
+      "      await disk.fsync(attempt);\n      await this.#node.call(COORDINATOR, 'beat', { attempt, parts });\n",
+  }),
+  {
+    name: 'encoded-pairs-through-the-coordinator',
+    bug: 'The coordinator keeps the pairs, in an encoding that hides the words, and hands them to the reduce tasks.',
+    killedBy: 'A1',
+    edit: [
+      inWorker(
+        '      await disk.fsync(attempt);\n',
+        "      const codes = [...JSON.stringify(parts)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
+      ),
+      inWorker(
+        '    if (worker === this.#node.id) return this.#readMapOutput(attempt, reduce);',
+        "    const codes = await this.#node.call(COORDINATOR, 'give', { attempt });\n    if (codes) return JSON.parse(String.fromCharCode(...codes))[reduce];",
+      ),
+      inCoordinator(
+        "    node.serve('beat',",
+        "    const kept = new Map();\n    node.serve('keep', ({ attempt, codes }) => kept.set(attempt, codes).size);\n    node.serve('give', ({ attempt }) => kept.get(attempt) ?? null);\n    node.serve('beat',",
+      ),
+    ],
+  },
+  coordinator('late-worker-is-ignored', {
+    bug: 'The coordinator gives tasks only to the workers that it has heard of in its first second.',
+    killedBy: 'A3',
+    find: "    node.serve('ask', async (_args, from) => {\n",
+    replace:
+      "    const [known, bootedMs] = [new Set<NodeId>(), performance.now()];\n    node.serve('ask', async (_args, from) => {\n      if (performance.now() - bootedMs < 1000) known.add(from);\n      if (!known.has(from)) return null;\n",
+  }),
+  {
+    name: 'asks-less-and-less',
+    bug: 'A worker that has nothing to do waits a little longer after each question.',
+    killedBy: 'A4',
+    edit: [
+      inWorker(
+        '    for (;;) {\n      const assignment',
+        '    for (let idleMs = IDLE_MS; ; ) {\n      const assignment',
+      ),
+      inWorker(
+        'if (assignment === null) await sleep(IDLE_MS);',
+        'idleMs = assignment === null ? 1.02 * idleMs : IDLE_MS;\n      if (assignment === null) await sleep(idleMs);',
+      ),
+    ],
+  },
+  worker('heartbeats-never-stop', {
+    bug: 'The timer for the heartbeats of a task is not stopped when the task is over.',
+    killedBy: 'A4',
+    find: '    clearInterval(beat);\n',
+    replace: '',
+  }),
+  worker('first-digit-of-the-task', {
+    bug: 'The pairs of a reduce task are looked up by the first digit of its number.',
+    killedBy: 'A5',
+    find: 'as Pair[][])[reduce]',
+    replace: 'as Pair[][])[Number(String(reduce)[0])]',
+  }),
+  coordinator('one-reduce-at-a-time', {
+    bug: 'A reduce task is given out only when no other one is running.',
+    killedBy: 'A6',
+    find: '    const task = tasks.find(({ running }) => running.size === 0)',
+    replace:
+      '    if (isMapped && tasks.some(({ running }) => running.size > 0)) return null;\n    const task = tasks.find(({ running }) => running.size === 0)',
   }),
   // ── Crashes and lost disks ──────────────────────────────────────────────────────────────────
   {
@@ -160,6 +244,100 @@ export default defineMutants([
     find: 'if (!file.startsWith(`${job.id}.`)) await disk.remove(file);',
     replace: 'if (file === job.id) await disk.remove(file);',
   }),
+  {
+    name: 'forgets-its-files',
+    bug: 'A worker removes only the files that it remembers having written since its boot.',
+    killedBy: 'B6',
+    edit: [
+      inWorker(
+        '  readonly #functions: Functions;\n',
+        '  readonly #functions: Functions;\n  readonly #written: string[] = [];\n',
+      ),
+      inWorker(
+        '      for (const file of await disk.list())',
+        '      this.#written.push(attempt);\n      for (const file of this.#written)',
+      ),
+    ],
+  },
+  {
+    name: 'four-attempts-at-most',
+    bug: 'A task that has been given out four times is never given out again.',
+    killedBy: 'B8',
+    edit: [
+      inCoordinator(
+        '  #attempts = 0;\n',
+        '  #attempts = 0;\n  readonly #tries = new Map<Task, number>();\n',
+      ),
+      inCoordinator(
+        '    if (task === undefined) return null;\n',
+        '    if (task === undefined || this.#tries.get(task) === 4) return null;\n    this.#tries.set(task, (this.#tries.get(task) ?? 0) + 1);\n',
+      ),
+    ],
+  },
+  worker('failed-write-is-skipped', {
+    bug: 'A piece of the output that cannot be written is left out, and the task is reported as done.',
+    killedBy: 'B9',
+    find: 'await retry(write, CALLS_MAX);',
+    replace: 'await retry(write, CALLS_MAX).catch(() => {});',
+  }),
+  {
+    name: 'run-rejects-without-the-file-service',
+    bug: 'After ten renames without a reply, run rejects.',
+    killedBy: 'B9',
+    edit: [
+      inCoordinator(
+        "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+        "try {\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }), 10);\n    } catch (error) {\n      return work.finish(Promise.reject(error));\n    }",
+      ),
+      inCoordinator('finish: () => finish(),', 'finish: (outcome) => finish(outcome),'),
+    ],
+  },
+  // As in https://github.com/apache/spark/pull/22202
+  coordinator('success-unnoticed', {
+    bug: 'A reduce task that is reported while lost map tasks run again is noted as done, and never renamed.',
+    killedBy: 'B10',
+    find: "if (phase === 'reduce') void this.#commit(source);",
+    replace:
+      "if (phase === 'reduce' && this.#state.maps.every(isFinished)) void this.#commit(source);",
+  }),
+  {
+    name: 'pairs-kept-by-the-coordinator',
+    bug: 'Pairs that a worker has lost come from an encoded copy on the coordinator.',
+    killedBy: 'B11',
+    edit: [
+      inWorker(
+        '      await disk.fsync(attempt);\n',
+        "      await disk.fsync(attempt);\n      const codes = [...JSON.stringify(parts)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
+      ),
+      inWorker(
+        '    return text === undefined ? null :',
+        "    const copy = async () => JSON.parse(String.fromCharCode(...(await this.#node.call(COORDINATOR, 'give', { attempt }))));\n    return text === undefined ? (await copy())[reduce] :",
+      ),
+      inCoordinator(
+        "    node.serve('beat',",
+        "    const kept = new Map();\n    node.serve('keep', ({ attempt, codes }) => kept.set(attempt, codes).size);\n    node.serve('give', ({ attempt }) => kept.get(attempt) ?? null);\n    node.serve('beat',",
+      ),
+    ],
+  },
+  {
+    name: 'distrusts-for-good',
+    bug: 'A worker whose pairs were lost once never gets a task again.',
+    killedBy: 'B12',
+    edit: [
+      inCoordinator(
+        '  #attempts = 0;\n',
+        '  #attempts = 0;\n  readonly #distrusted = new Set<NodeId>();\n',
+      ),
+      inCoordinator(
+        '    if (this.#state === undefined) return null;',
+        '    if (this.#state === undefined || this.#distrusted.has(worker)) return null;',
+      ),
+      inCoordinator(
+        "    if (result !== 'done') {\n",
+        "    if (result !== 'done') {\n      for (const source of result.lost) this.#distrusted.add(source.worker);\n",
+      ),
+    ],
+  },
   // ── Zombies and stragglers ──────────────────────────────────────────────────────────────────
   // As in https://github.com/apache/druid/pull/11194
   {
@@ -282,6 +460,61 @@ export default defineMutants([
     replace:
       "try {\n      await this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS });\n    } catch {\n      (work.reduces[task] as Task).result = undefined;\n      return;\n    }",
   }),
+  coordinator('backups-only-for-maps', {
+    bug: 'Only map tasks get a second worker when they are slow.',
+    killedBy: 'C2',
+    find: '      const [attempt, ...others] = running.values();',
+    replace:
+      "      if (phase === 'reduce') return false;\n      const [attempt, ...others] = running.values();",
+  }),
+  // As in https://github.com/apache/spark/pull/4066
+  {
+    name: 'second-attempt-renamed',
+    bug: 'Until a rename is answered, each further report of the task replaces the draft that is renamed.',
+    killedBy: 'C7',
+    edit: [
+      inCoordinator(
+        'if (task.result !== undefined) return task.result.attempt === attempt;',
+        "if (task.result !== undefined && phase === 'reduce') task.result = { task: report.task, worker, attempt };\n    if (task.result !== undefined) return true;",
+      ),
+      inCoordinator(
+        "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+        "const latest = () => ({ ...args, from: draftOf(work.reduces[task].result.attempt) });\n    await retry(() => this.#node.call(FILES, 'rename', latest(), { timeoutMs: TIMEOUT_MS }));",
+      ),
+    ],
+  },
+  {
+    name: 'draft-names-repeat-in-the-next-job',
+    bug: 'The name of a draft is unique within its job only, so a late rename finds a draft of the next job.',
+    killedBy: 'C7',
+    edit: [
+      inCoordinator(
+        '      this.#state = jobStateOf(job);\n',
+        '      this.#state = jobStateOf(job);\n      this.#attempts = 0;\n',
+      ),
+      inCoordinator('from: draftOf(attempt)', "from: draftOf(attempt.replace(work.job.id, ''))"),
+      inWorker(
+        '      const name = draftOf(attempt);\n',
+        "      const name = draftOf(attempt.replace(job.id, ''));\n",
+      ),
+    ],
+  },
+  // As in https://github.com/apache/spark/pull/14932
+  worker('zombie-tidies-up', {
+    bug: 'A worker whose report is not needed removes all drafts, also that of the attempt that counts.',
+    killedBy: 'C8',
+    find: "    this.#node.call(FILES, 'remove', { name: draftOf(attempt) }).catch(() => {});",
+    replace:
+      "    for (const name of await retry(() => this.#node.call(FILES, 'list', { prefix: draftOf(job.id) })))\n      this.#node.call(FILES, 'remove', { name }).catch(() => {});",
+  }),
+  // As in https://github.com/apache/spark/pull/20930
+  coordinator('late-failure-undoes-the-choice', {
+    bug: 'The report of a failed attempt opens its task again, even if another attempt has been chosen.',
+    killedBy: 'C7',
+    find: "    if (result === 'failed') return false;",
+    replace:
+      "    if (result !== 'done') task.result = undefined;\n    if (result === 'failed') return false;",
+  }),
   // ── The coordinator restarts ────────────────────────────────────────────────────────────────
   coordinator('maps-forgotten', {
     bug: 'After a restart all map tasks are run again: only the choice of outputs was written down.',
@@ -315,5 +548,41 @@ export default defineMutants([
     find: 'for (const task of this.#state?.reduces ?? []) if (task.result) void this.#commit(task.result);',
     replace:
       'for (const task of this.#state?.reduces ?? []) task.isCommitted = task.result !== undefined;\n    if (this.#state?.reduces.every(isFinished)) this.#state.finish();',
+  }),
+  {
+    name: 'torn-record-spoils-the-next',
+    bug: 'A record ends with its line break, so the one after a torn record is unreadable, and reading stops there.',
+    killedBy: 'D1',
+    edit: [
+      inJournal('`\\n${JSON.stringify(entry)}`', '`${JSON.stringify(entry)}\\n`'),
+      inJournal(
+        "    return text.split('\\n').flatMap((line) => {\n      try {",
+        "    let isDamaged = false;\n    return text.split('\\n').flatMap((line) => {\n      if (isDamaged) return [];\n      try {",
+      ),
+      inJournal(
+        '        return []; // empty, or torn',
+        '        isDamaged = true;\n        return [];',
+      ),
+    ],
+  },
+  coordinator('heartbeat-before-recovery', {
+    bug: 'A heartbeat that arrives before the journal is read finds no job, and throws.',
+    killedBy: 'D1',
+    find: '...(this.#state?.maps ?? []),',
+    replace: '...this.#state.maps,',
+  }),
+  coordinator('choice-not-saved', {
+    bug: 'The coordinator renames a draft first, and then writes down that it has chosen it.',
+    killedBy: 'D5',
+    find: "    await this.#journal.add(phase === 'map' ? { mapped: source } : { chosen: source });\n    if (phase === 'reduce') void this.#commit(source);",
+    replace:
+      "    if (phase === 'map') await this.#journal.add({ mapped: source });\n    else void this.#commit(source).then(() => this.#journal.add({ chosen: source }));",
+  }),
+  coordinator('done-job-is-repaired', {
+    bug: 'After a restart the coordinator finds that the outputs of its last job are gone, and makes them again.',
+    killedBy: 'D6',
+    find: '    for (const task of this.#state?.reduces ?? []) if (task.result) void this.#commit(task.result);',
+    replace:
+      "    const files = await retry(() => this.#node.call(FILES, 'list', { prefix: '' }));\n    for (const task of this.#state?.reduces ?? []) {\n      const names = [this.#state.job.outputs[task.task], draftOf(task.result?.attempt)];\n      if (names.some((name) => files.includes(name))) void this.#commit(task.result);\n      else task.result = undefined;\n    }",
   }),
 ]);

@@ -34,6 +34,40 @@ const variants: readonly Variant[] = [
     edit: both('alternatives/fact-log/solution.ts', 'FactLog'),
   },
   {
+    name: 'strict',
+    what: 'Throws when the grader breaks a promise of the contract: about calls of run, names and inputs.',
+    edit: [
+      coordinator(
+        '  async run(job: Job): Promise<void> {\n',
+        `  readonly #calledWith = new Set<string>();
+  #isRunning = false;
+
+  async run(job: Job): Promise<void> {
+    if (this.#calledWith.has(job.id)) throw new Error('run was called twice with one job');
+    if (this.#isRunning) throw new Error('run was called while another job was running');
+    const names = [job.id, ...job.inputs, ...job.outputs];
+    if (new Set(names).size < names.length) throw new Error('a name occurs twice in a job');
+    this.#calledWith.add(job.id);
+    this.#isRunning = true;
+    await this.#run(job);
+    this.#isRunning = false;
+  }
+
+  async #run(job: Job): Promise<void> {
+`,
+      ),
+      coordinator(
+        "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+        `const reply = await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));
+    if (!reply.ok && reply.error === 'exists') throw new Error('an old output was not taken away');`,
+      ),
+      worker(
+        'const parts = await',
+        "if (!input.ok) throw new Error('the file service has lost an input');\n      const parts = await",
+      ),
+    ],
+  },
+  {
     name: 'patient',
     what: 'A worker has lost its task only after 3 s of silence.',
     edit: [coordinator('const LEASE_MS = 1000;', 'const LEASE_MS = 3000;')],

@@ -1,58 +1,70 @@
 /**
- * Records each attempt at a task: which function ran on which worker, and when. The given file
- * `jobs.ts` emits these events.
+ * Records each attempt at a task: which function ran on which worker, when, and whether its result
+ * was right. The given file `jobs.ts` emits these events.
  */
 
-import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import type { Invariant, NodeId } from 'faultlab';
 import type { Phase, Run } from '../contract.ts';
-import type { MapReduceCluster, MapReduceContract } from './types.ts';
+import { findJob } from './submitted-jobs.ts';
+import type { MapReduceContract, RunState } from './types.ts';
+import { isWorker } from './workers.ts';
 
 export interface TaskAttempt extends Run {
   readonly worker: NodeId;
+  /** How many words or pairs the function was given. */
+  readonly size: number;
   readonly fromMs: number;
   /** The end time. It is unset while the attempt runs, and stays unset if its worker crashes. */
   toMs?: number;
-  hasCrashed?: true;
+  /** Whether the result was that of a sequential run. It is set together with `toMs`. */
+  isRight?: boolean;
+  /** When a crash of its worker ended the attempt. */
+  crashedMs?: number;
 }
 
 export const formatTask = ({ phase, task }: Pick<Run, 'phase' | 'task'>) => `${phase} ${task}`;
 
+export const isSameTask = (a: Run, b: Run) =>
+  a.job === b.job && a.phase === b.phase && a.task === b.task;
+
 /** All attempts of the run, in the order in which they began. */
-export const attemptsOf = (run: MapReduceCluster | InvariantContext): TaskAttempt[] =>
-  run.state('runs', () => []);
+export const attemptsOf = (run: RunState): TaskAttempt[] => run.state('attempts', () => []);
+
+export const attemptsAt = (run: RunState, task: Run): TaskAttempt[] =>
+  attemptsOf(run).filter((attempt) => isSameTask(attempt, task));
 
 export const hasEnded = ({ toMs }: TaskAttempt) => toMs !== undefined;
 
+export const isRunning = (attempt: TaskAttempt) =>
+  !hasEnded(attempt) && attempt.crashedMs === undefined;
+
 /** The tasks of one phase of a job that have been run to the end, on whichever worker. */
-export function endedTasks(
-  attempts: readonly TaskAttempt[],
-  job: string,
-  phase: Phase,
-): Set<number> {
-  const ended = attempts.filter((run) => run.job === job && run.phase === phase && hasEnded(run));
+export function endedTasks(run: RunState, job: string, phase: Phase): Set<number> {
+  const ended = attemptsOf(run).filter(
+    (attempt) => attempt.job === job && attempt.phase === phase && hasEnded(attempt),
+  );
   return new Set(ended.map(({ task }) => task));
 }
 
-/** Records the attempts. It checks nothing. */
+/** Records the attempts of workers. It checks nothing. */
 export function attemptRecorder(): Invariant<MapReduceContract> {
   return {
-    name: 'runs',
+    name: 'attempts',
     onEmit(worker, name, value, context) {
-      if (name !== 'begins' && name !== 'ends') return;
-      const attempts = attemptsOf(context);
-      const { job, phase, task } = value ?? {};
-      if (name === 'begins') attempts.push({ job, phase, task, worker, fromMs: context.nowMs });
+      if (!isWorker(worker)) return;
+      if (name === 'begins') attemptsOf(context).push({ ...value, worker, fromMs: context.nowMs });
       if (name !== 'ends') return;
-      const isSameTask = (run: TaskAttempt) =>
-        run.worker === worker && run.job === job && run.phase === phase && run.task === task;
-      const run = attempts.find(
-        (attempt) => isSameTask(attempt) && !hasEnded(attempt) && !attempt.hasCrashed,
+      const attempt = attemptsAt(context, value).find(
+        (each) => each.worker === worker && isRunning(each),
       );
-      if (run) run.toMs = context.nowMs;
+      if (attempt === undefined) return;
+      attempt.toMs = context.nowMs;
+      attempt.isRight =
+        findJob(context, value.job)?.digests[value.phase][value.task] === value.digest;
     },
     onCrash(worker, context) {
-      for (const run of attemptsOf(context))
-        if (run.worker === worker && !hasEnded(run)) run.hasCrashed = true;
+      for (const attempt of attemptsOf(context))
+        if (attempt.worker === worker && isRunning(attempt)) attempt.crashedMs = context.nowMs;
     },
   };
 }

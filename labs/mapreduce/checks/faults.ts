@@ -3,15 +3,15 @@
  */
 
 import { type Actions, type Draw, endAfter, type NodeId, type StepOf } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { cutBetween, healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { COORDINATOR, FILES, type Phase } from '../contract.ts';
 import { attemptsOf, hasEnded } from './attempts.ts';
-import { defaultInputs, jobClient } from './job-client.ts';
+import { jobClient } from './job-client.ts';
+import { defaultInputs } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
-
-export const workersOf = ({ nodes }: MapReduceCluster): NodeId[] =>
-  without(nodes, COORDINATOR, FILES);
+import { workersOf } from './workers.ts';
 
 /**
  * What the crashes of a sweep do to unsynced writes, by seed. The first mode finds the most bugs.
@@ -19,8 +19,7 @@ export const workersOf = ({ nodes }: MapReduceCluster): NodeId[] =>
 const SWEEP_CRASH_MODES = ['torn', 'lose', 'seeded'] as const;
 
 export function setSweepCrashMode(cluster: MapReduceCluster, nodes: readonly NodeId[]): void {
-  const mode = SWEEP_CRASH_MODES[(cluster.seed - 1) % SWEEP_CRASH_MODES.length] ?? 'torn';
-  for (const node of nodes) cluster.onCrash(node, mode);
+  for (const node of nodes) cluster.onCrash(node, caseOf(cluster, SWEEP_CRASH_MODES));
 }
 
 /**
@@ -60,10 +59,22 @@ const onWorker =
   (cluster: MapReduceCluster, args: NoInfer<Args>): void =>
     endAfter(cluster, args.forMs, begin(cluster, targetOf(cluster, args), args as Args));
 
+const openRepairsOf = (cluster: MapReduceCluster) =>
+  cluster.state('repairs', () => new Set<() => void>());
+
+/** Returns the repair of a disk or a CPU, which {@link endAllFaults} makes if nobody else has. */
+function repairLater(cluster: MapReduceCluster, repair: () => void): () => void {
+  const repairOnce = () => {
+    if (openRepairsOf(cluster).delete(repairOnce)) repair();
+  };
+  openRepairsOf(cluster).add(repairOnce);
+  return repairOnce;
+}
+
 const SLOW_CPU_SPEED = 0.05;
 
 export const actions = {
-  order: (cluster) => void jobClient(cluster).submit({ words: defaultInputs(8), reduces: 5 }),
+  order: (cluster) => jobClient(cluster).enqueue({ words: defaultInputs(8), reduces: 5 }),
   crashWorker: onWorker((cluster, worker) => {
     cluster.crash(worker);
     return () => cluster.restart(worker);
@@ -74,7 +85,7 @@ export const actions = {
   }),
   fillDisk: onWorker((cluster, worker) => {
     cluster.limitDisk(worker, 0);
-    return () => cluster.limitDisk(worker, Number.POSITIVE_INFINITY);
+    return repairLater(cluster, () => cluster.limitDisk(worker, Number.POSITIVE_INFINITY));
   }),
   pauseWorker: onWorker((cluster, worker) => {
     cluster.pause(worker);
@@ -82,7 +93,7 @@ export const actions = {
   }),
   slowWorker: onWorker((cluster, worker) => {
     cluster.cpu(worker, { speed: SLOW_CPU_SPEED });
-    return () => cluster.cpu(worker, { speed: 1 });
+    return repairLater(cluster, () => cluster.cpu(worker, { speed: 1 }));
   }),
   /** Cuts the worker off from one node, or from all other workers. Its other links stay up. */
   cutWorker: onWorker(
@@ -129,9 +140,7 @@ export function randomPlan(kinds: readonly Fault[]): (draw: Draw) => StepOf<type
 
 /** Ends all faults, except that the workers in `paused` stay paused. */
 export function endAllFaults(cluster: MapReduceCluster, paused: readonly NodeId[] = []): void {
-  healAll(cluster, (node) => {
-    cluster.limitDisk(node, Number.POSITIVE_INFINITY);
-    cluster.cpu(node, { speed: 1 });
-  });
+  healAll(cluster);
+  for (const repair of openRepairsOf(cluster)) repair();
   for (const worker of paused) cluster.pause(worker);
 }

@@ -3,16 +3,16 @@
  * file service.
  */
 
-import type { Invariant, NodeId, Scenario } from 'faultlab';
+import type { Invariant, Scenario } from 'faultlab';
 import { lastCalls, recordCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { attemptRecorder, attemptsOf, endedTasks } from './attempts.ts';
-import {
-  differenceOf,
-  type SubmittedJob,
-  submittedJobsOf,
-  WRONG_OUTPUT_HINT,
-} from './job-client.ts';
+import { FILES } from '../contract.ts';
+import { attemptRecorder, endedTasks } from './attempts.ts';
+import { OUTPUT_RULE, originOfOutput } from './job-result.ts';
+import { differenceOf } from './output-difference.ts';
+import { pairsAreNotHandedIn, pairsComeFromWorkers } from './shuffle.ts';
+import { findJob, type SubmittedJob, submittedJobsOf } from './submitted-jobs.ts';
+import { stepRecorder } from './task-steps.ts';
 import type { MapReduceContract } from './types.ts';
 
 /** A reduce task needs pairs from all map tasks, so it must not begin before all have ended. */
@@ -20,56 +20,28 @@ function phaseOrder(): Invariant<MapReduceContract> {
   return {
     name: 'phases',
     onEmit(worker, name, value, context) {
-      if (name !== 'begins') return;
-      const { job: id, phase, task } = value;
-      const submission = submittedJobsOf(context).find(({ job }) => job.id === id);
-      if (phase !== 'reduce' || submission === undefined) return;
-      const ended = endedTasks(attemptsOf(context), id, 'map');
-      const unfinished = [...submission.job.inputs.keys()].filter((map) => !ended.has(map));
+      if (name !== 'begins' || value.phase !== 'reduce') return;
+      const inputs = findJob(context, value.job)?.job.inputs ?? [];
+      const ended = endedTasks(context, value.job, 'map');
+      const unfinished = [...inputs.keys()].filter((map) => !ended.has(map));
       if (unfinished.length === 0) return;
       context.fail({
         kind: 'safety',
         ruleId: 'phases',
         rule: 'A reduce task needs the output of every map task, so it begins after all of them (MapReduce, §3.1)',
-        evidence: `reduce ${task} began on ${worker} at ${formatSeconds(context.nowMs)}; no worker had run map ${unfinished.join(', ')} to the end`,
-        lookAt: 'is a map task done when it was given to a worker?',
+        evidence: `reduce ${value.task} began on ${worker} at ${formatSeconds(context.nowMs)}; no worker had run map ${unfinished.join(', ')} to the end`,
+        lookAt: 'what made the coordinator count these map tasks as done?',
       });
     },
   };
 }
 
-/**
- * The output of map tasks stays on the workers. The file service holds inputs and outputs of jobs.
- */
-function mapOutputStaysLocal(): Invariant<MapReduceContract> {
-  const reducers = new Set<NodeId>();
-  return {
-    name: 'own disks',
-    onEmit(node, name, value, context) {
-      if (name === 'begins' && value.phase === 'reduce') reducers.add(node);
-      if (name !== 'holds') return;
-      const { name: file, text, by } = value;
-      if (!by.startsWith('w') || reducers.has(by)) return;
-      context.fail({
-        kind: 'contract',
-        ruleId: 'map-output',
-        rule: 'The output of a map task stays on the disk of its worker (handout, The contract)',
-        evidence: `${by}, which has run no reduce task, wrote ${text.length} characters to ${file} on ${node} at ${formatSeconds(context.nowMs)}`,
-        lookAt: 'which nodes need the pairs of a map task, and where do they get them?',
-      });
-    },
-  };
-}
-
-/**
- * An output file is complete or absent (from part B on), and none appears after its job (from part
- * C on).
- */
-function atomicOutputs(part: string): Invariant<MapReduceContract> {
+/** An output file is complete or absent. From part C on, none appears after its job. */
+function atomicOutputs({ allowsLate }: { allowsLate: boolean }): Invariant<MapReduceContract> {
   return {
     name: 'outputs',
-    onEmit(_node, name, value, context) {
-      if (name !== 'holds') return;
+    onEmit(node, name, value, context) {
+      if (name !== 'holds' || node !== FILES) return;
       const { name: file, text, by } = value;
       const writers = submittedJobsOf(context).filter(({ job }) => job.outputs.includes(file));
       const submission = writers.at(-1);
@@ -79,10 +51,15 @@ function atomicOutputs(part: string): Invariant<MapReduceContract> {
       const isCollected = submission.doneMs !== undefined;
       const difference = differenceFor(submission);
       if (!isCollected && difference === undefined) return;
+      // Any job may have an empty output, so an empty file says nothing about where it is from.
       const finishedJob = isCollected
         ? submission
-        : writers.slice(0, -1).find((earlier) => !differenceFor(earlier));
-      if (finishedJob !== undefined && part !== 'B') {
+        : writers.slice(0, -1).findLast((earlier) => text !== '' && !differenceFor(earlier));
+      const picture = lastCalls(context, {
+        title: `that give the name ${file}`,
+        pick: ({ args }) => (args as { to?: unknown } | null)?.to === file,
+      });
+      if (finishedJob !== undefined && !allowsLate) {
         const currentJobText = isCollected ? '' : `, where ${submission.job.id} is to write now`;
         context.fail({
           kind: 'safety',
@@ -91,37 +68,46 @@ function atomicOutputs(part: string): Invariant<MapReduceContract> {
           evidence: `${finishedJob.job.id} was done at ${formatSeconds(finishedJob.doneMs ?? 0)}, and its outputs were taken away; at ${formatSeconds(context.nowMs)} ${by} created ${file} again${currentJobText}`,
           lookAt:
             'which node renames the draft of an attempt, and what may have changed since it decided to?',
-          picture: lastCalls(context, {
-            title: `that give the name ${file}`,
-            pick: ({ args }) => (args as { to?: unknown } | null)?.to === file,
-          }),
+          picture,
         });
       }
       if (finishedJob !== undefined || difference === undefined) return;
-      const { description, isPartial } = difference;
+      const evidence = `at ${formatSeconds(context.nowMs)} ${by} made ${file} hold ${text.length} characters: it ${difference.description}`;
+      const task = submission.job.outputs.indexOf(file);
+      const { origin, lookAt, hasWrongInput } = originOfOutput(context, submission, task);
+      if (difference.isPartial && !hasWrongInput)
+        context.fail({
+          kind: 'safety',
+          ruleId: 'half-output',
+          rule: 'An output file is complete or absent, at every moment (contract, CoordinatorLike.run)',
+          evidence,
+          lookAt: 'what does a reader find in this file while it is being written?',
+          picture,
+        });
       context.fail({
         kind: 'safety',
-        ruleId: isPartial ? 'half-output' : 'output',
-        rule: isPartial
-          ? 'An output file is complete or absent, at every moment (contract, CoordinatorLike.run)'
-          : 'The outputs of a job are those of a sequential run (contract, CoordinatorLike.run)',
-        evidence: `at ${formatSeconds(context.nowMs)} ${by} made ${file} hold ${text.length} characters: it ${description}`,
-        lookAt: isPartial
-          ? 'what does a reader find in this file while it is being written?'
-          : WRONG_OUTPUT_HINT,
+        ruleId: 'output',
+        rule: OUTPUT_RULE,
+        evidence: `${evidence}; ${origin}`,
+        ...(lookAt === undefined ? {} : { lookAt }),
       });
     },
   };
 }
 
+/** The hunt for those who have finished part B, and have not met zombies yet. */
+export const PART_B_HUNT = 'H1';
+
 /** Creates the invariants for one run. */
 export function invariants({ id }: Scenario<MapReduceContract>): Invariant<MapReduceContract>[] {
-  const part = id.charAt(0);
-  const common = [
-    recordCalls('rename', 'remove'),
+  const allowsLate = id.startsWith('B') || id === PART_B_HUNT;
+  return [
+    recordCalls('rename', 'remove', 'write'),
     attemptRecorder(),
+    stepRecorder(),
     phaseOrder(),
-    mapOutputStaysLocal(),
+    pairsAreNotHandedIn(),
+    pairsComeFromWorkers(),
+    ...(id.startsWith('A') ? [] : [atomicOutputs({ allowsLate })]),
   ];
-  return part === 'A' ? common : [...common, atomicOutputs(part === 'H' ? 'C' : part)];
 }

@@ -6,3 +6,4 @@ export const SCRIPTED = { test: 3, grade: 20 };
 export const RANDOM = { test: 8, grade: 60 };
 /** A scenario of part A, which injects no faults. */
 export const FAULT_FREE_SEEDS = { test: 2, grade: 20 };
+export const SWARM_SEEDS = { test: 100, grade: 300 };

@@ -1,5 +1,5 @@
 /** The lab's contract as the grader's types, so that scenarios and invariants need no casts. */
-import type { Cluster, MessageOf } from 'faultlab';
+import type { Cluster, InvariantContext, MessageOf } from 'faultlab';
 import type { CoordinatorLike, CoordinatorState, FileRpcs, Outputs } from '../contract.ts';
 
 /** What the grader calls on the file service, skeleton/files.ts. */
@@ -17,4 +17,6 @@ export interface MapReduceContract {
 }
 
 export type MapReduceCluster = Cluster<MapReduceContract>;
+/** The state of a run, which scenarios and invariants share. */
+export type RunState = Pick<InvariantContext, 'state'>;
 export type MapReduceMessage = MessageOf<MapReduceContract>;

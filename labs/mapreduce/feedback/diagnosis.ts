@@ -6,6 +6,7 @@ import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, type Exchange, exchangeEntry, exchangesOf } from '../../kit/exchanges.ts';
 
 const RECENT_MS = 3000;
+const MISSED_DEADLINES = ['not-done', 'slow-job', 'straggler'];
 
 /** The fields of a message, without their values. */
 const shapeOf = (value: unknown) =>
@@ -17,7 +18,7 @@ const fileArgsOf = ({ args }: Exchange) =>
   args as { name?: string; from?: string; at?: number; text?: string };
 
 export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
-  if (finding.ruleId === 'not-done') {
+  if (MISSED_DEADLINES.includes(finding.ruleId)) {
     const recent = exchangesOf(trace, () => true).filter(
       between(finding.atMs - RECENT_MS, finding.atMs - 100),
     );

@@ -5,10 +5,7 @@ import { formatTask } from '../checks/attempts.ts';
 import type { MapReduceContract } from '../checks/types.ts';
 import type { Run } from '../contract.ts';
 
-const formatRun = (verb: string) => (value: unknown) => {
-  const run = (value ?? {}) as Run;
-  return `${verb} ${formatTask(run)} of ${run.job}`;
-};
+const formatRun = (verb: string) => (run: Run) => `${verb} ${formatTask(run)} of ${run.job}`;
 
 export const outputFormatters: OutputFormattersOf<MapReduceContract> = {
   begins: formatRun('begins'),

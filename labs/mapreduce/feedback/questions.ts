@@ -17,7 +17,7 @@ import {
   whatIfLost,
   whichLine,
 } from 'faultlab';
-import { formatTask } from '../checks/attempts.ts';
+import { formatTask, isSameTask } from '../checks/attempts.ts';
 import { COORDINATOR, type Job, type Outputs, type Run } from '../contract.ts';
 
 const taskEventsOf = (run: RunRecord, name: 'begins' | 'ends', node?: string) =>
@@ -31,8 +31,6 @@ const isRunCall = ({ kind, facts }: RunEvent) => kind === 'call' && facts.called
 /** The jobs of a run, in their order. */
 const jobsOf = (run: RunRecord) =>
   run.events.filter(isRunCall).map(({ facts }) => facts.called?.args[0] as Job);
-
-const isSameTask = (a: Run, b: Run) => a.job === b.job && a.phase === b.phase && a.task === b.task;
 
 /** Formats task numbers, as in `map tasks 1 and 5`. */
 function formatMapTasks(numbers: readonly number[]): string {

@@ -1,38 +1,68 @@
 /** Part A: one phase after another, on workers that do not fail. */
 
 import type { Scenario } from 'faultlab';
-import { formatSeconds } from '../../kit/format.ts';
-import { attemptsOf } from '../checks/attempts.ts';
-import {
-  defaultInputs,
-  FAULT_FREE_LIMIT_TEXT,
-  faultFreeLimitMs,
-  jobClient,
-} from '../checks/job-client.ts';
+import { seedsFor } from '../../kit/cases.ts';
+import { expectNoIdleWorker, expectPromptStart, expectQuietWhileIdle } from '../checks/costs.ts';
+import { jobClient } from '../checks/job-client.ts';
+import { extended, withoutFaults } from '../checks/limits.ts';
 import { FAULT_FREE_SEEDS } from '../checks/seeds.ts';
-import type { MapReduceContract } from '../checks/types.ts';
+import { defaultInputs, type JobSpec, wordStemOf } from '../checks/submitted-jobs.ts';
+import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
+import { withWorkers } from '../checks/workers.ts';
+import { WRITE_CHARS_MAX } from '../contract.ts';
 
-/** The most requests per second that an idle worker may cause. */
-const IDLE_REQUESTS_PER_S_MAX = 30;
+/** The pauses before the jobs of A4. The long one shows workers that ask less and less often. */
+const PAUSES_MS = [0, 0, 130, 370, 710, 1130, 60_000, 10_290];
+/** Tiny tasks take less time than their messages, so A5 allows this much for each. */
+const TASK_OVERHEAD_MS = 300;
+const SIZES = [2, 1, 5].map(withWorkers);
+
+/** A job whose only output has exactly so many characters. */
+function jobWithOutputOf(cluster: MapReduceCluster, chars: number): JobSpec {
+  const [lineChars, countChars] = [16, ' 1\n'.length];
+  const words = Array.from({ length: Math.floor(chars / lineChars) }, (_, i) => {
+    const wordChars = lineChars - countChars + (i === 0 ? chars % lineChars : 0);
+    return `${wordStemOf(cluster)}${i}`.padEnd(wordChars, 'é');
+  });
+  return { texts: [words.join('\n')], reduces: 1 };
+}
+
+function runJobsOfAllShapes(cluster: MapReduceCluster): void {
+  const jobs = jobClient(cluster);
+  const run = (spec: JobSpec) => {
+    const submission = jobs.submit(spec);
+    const { inputs, outputs } = submission.job;
+    const overheadMs = (inputs.length + outputs.length) * TASK_OVERHEAD_MS;
+    jobs.expectDone(extended(withoutFaults(submission, 1), overheadMs));
+    return submission;
+  };
+  // Numbers of two digits show names that run together, and tasks that are sorted as text.
+  const wide = run({ words: defaultInputs(13, 30), reduces: 13 });
+  run({ app: 'index', inputsOf: wide, reduces: 3 });
+  run({ words: [0, 0], reduces: 2 });
+  run({ words: [10, 10, 10], reduces: 2, vocabulary: 1 });
+  for (const chars of [-1, 0, 1, WRITE_CHARS_MAX])
+    run(jobWithOutputOf(cluster, WRITE_CHARS_MAX + chars));
+  // The ids of the tenth job and of those after it begin with the id of the first.
+  for (const maps of [1, 3, 2, 4]) run({ words: defaultInputs(maps, 20), reduces: 5 - maps });
+}
 
 export const phases: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'A1',
     title: 'the outputs of a job are those of a sequential run',
-    points: 6,
-    nodes: { m: 1, f: 1, w: 3 },
+    points: 5,
+    nodes: withWorkers(3),
     seeds: FAULT_FREE_SEEDS,
     lookAt:
       'who asks whom for work, and what does a reduce task need before it can begin? (MapReduce, §3.1)',
     run(cluster) {
       const jobs = jobClient(cluster);
-      const { workMs } = jobs.submit({ words: defaultInputs(6), reduces: 3 });
-      jobs.expectDone(faultFreeLimitMs(workMs, 3), FAULT_FREE_LIMIT_TEXT);
+      jobs.expectDone(withoutFaults(jobs.submit({ words: defaultInputs(6), reduces: 3 }), 3));
       // This job has more outputs than distinct words, so some are empty, and one empty input.
       const small = jobs.submit({ app: 'index', words: [3, 0, 5], reduces: 7, vocabulary: 4 });
       jobs.expectDone(
-        faultFreeLimitMs(small.workMs, 3),
-        FAULT_FREE_LIMIT_TEXT,
+        withoutFaults(small, 3),
         'what is in an output file when no pair belongs there?',
       );
     },
@@ -40,75 +70,82 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'A2',
     title: 'no reduce task begins before the last map task has ended',
-    points: 5,
-    nodes: { m: 1, f: 1, w: 4 },
+    points: 4,
+    nodes: withWorkers(4),
     seeds: FAULT_FREE_SEEDS,
     lookAt: 'how does the coordinator know that a map task has ended, and not only begun?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const longTask = cluster.draw.int(0, 6);
       const words = defaultInputs(7).map((count, i) => (i === longTask ? 6 * count : count));
-      const { workMs } = jobs.submit({ words, reduces: 3 });
-      jobs.expectDone(faultFreeLimitMs(workMs, 1), FAULT_FREE_LIMIT_TEXT);
+      jobs.expectDone(withoutFaults(jobs.submit({ words, reduces: 3 }), 1));
     },
   },
   {
     id: 'A3',
     title: 'all workers get tasks, also after a pause, and also a worker that joins late',
-    points: 5,
-    nodes: { m: 1, f: 1, w: 4 },
+    points: 4,
+    nodes: withWorkers(4),
     seeds: FAULT_FREE_SEEDS,
     lookAt: 'what does a worker do when there is nothing to do?',
     run(cluster) {
       const { w4 } = cluster.ids;
-      const workers = cluster.nodes.filter((node) => node.startsWith('w'));
       cluster.absent(w4);
       const jobs = jobClient(cluster);
       jobs.submit({ words: defaultInputs(2), reduces: 1 });
-      jobs.expectDone(faultFreeLimitMs({ map: 400, reduce: 200 }, 1), FAULT_FREE_LIMIT_TEXT);
+      jobs.expectDone(withoutFaults({ workMs: 600 }, 1));
       cluster.run(2000);
-      cluster.restart(w4);
+      // The worker joins before the job, or in the middle of one that goes on for seconds.
+      const joinsDuringJob = cluster.seed % 2 === 0;
+      cluster.after(joinsDuringJob ? 1300 : 0, () => cluster.restart(w4));
       cluster.run(1000);
-      const { job, workMs } = jobs.submit({ words: defaultInputs(12), reduces: 4 });
-      jobs.expectDone(faultFreeLimitMs(workMs, 4), FAULT_FREE_LIMIT_TEXT);
-      const idle = workers.filter(
-        (worker) => !attemptsOf(cluster).some((run) => run.worker === worker && run.job === job.id),
-      );
-      cluster.expect(idle.length === 0, {
-        ruleId: 'idle-worker',
-        rule: 'All workers take part in a job that has enough tasks (handout, The contract)',
-        evidence: `${job.id} had 12 map tasks of equal length, and ${idle.join(', ')} ran none of its tasks${cluster.describeSilence(...idle)}`,
+      const submission = jobs.submit({
+        words: defaultInputs(joinsDuringJob ? 30 : 12),
+        reduces: 4,
       });
+      jobs.expectDone(withoutFaults(submission, joinsDuringJob ? 2 : 4));
+      expectNoIdleWorker(cluster, submission);
     },
   },
   {
     id: 'A4',
     title: 'idle workers send few messages, and a new job begins at once',
-    points: 4,
-    nodes: { m: 1, f: 1, w: 4 },
+    points: 3,
+    nodes: withWorkers(4),
     seeds: FAULT_FREE_SEEDS,
     lookAt: 'how often does a worker ask, and how soon would it have to know?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      cluster.run(1000);
-      const before = cluster.count('requests');
-      cluster.run(2000);
-      const perWorker = (cluster.count('requests') - before) / 2 / 4;
-      cluster.expect(perWorker <= IDLE_REQUESTS_PER_S_MAX, {
-        kind: 'contract',
-        ruleId: 'chatter',
-        rule: `While there is no job, a worker costs at most ${IDLE_REQUESTS_PER_S_MAX} requests a second (handout, The contract)`,
-        evidence: `there was no job, and each of 4 workers cost ${perWorker.toFixed(0)} requests a second`,
-      });
-      const { job, submittedMs } = jobs.submit({ words: defaultInputs(1), reduces: 1 });
-      const firstAttempt = () => attemptsOf(cluster).find((run) => run.job === job.id);
-      cluster.runUntil(() => firstAttempt() !== undefined, 500);
-      cluster.expect(firstAttempt() !== undefined, {
-        ruleId: 'late-begin',
-        rule: 'A job begins within half a second (handout, The contract)',
-        evidence: `${job.id} was ordered at ${formatSeconds(submittedMs)}, and no map task had begun at ${formatSeconds(cluster.nowMs)}`,
-      });
-      jobs.expectDone(faultFreeLimitMs({ map: 200, reduce: 50 }, 1), FAULT_FREE_LIMIT_TEXT);
+      expectQuietWhileIdle(cluster);
+      for (const pauseMs of PAUSES_MS) {
+        cluster.run(pauseMs);
+        const submission = expectPromptStart(cluster, { words: defaultInputs(4), reduces: 1 });
+        jobs.expectDone(withoutFaults(submission, 1));
+      }
+      expectQuietWhileIdle(cluster);
+    },
+  },
+  {
+    id: 'A5',
+    title: 'jobs of any shape follow one another, on one worker or on five',
+    points: 2,
+    nodes: withWorkers(2),
+    sizes: SIZES,
+    seeds: seedsFor(SIZES),
+    lookAt: 'what is special about this job, and what is left over from those before it?',
+    run: runJobsOfAllShapes,
+  },
+  {
+    id: 'A6',
+    title: 'a large job keeps all workers busy, in both phases',
+    points: 2,
+    nodes: withWorkers(5),
+    seeds: { test: 1, grade: 5 },
+    lookAt: 'where in the picture does a worker wait although there are open tasks?',
+    run(cluster) {
+      const jobs = jobClient(cluster);
+      const spec = { words: defaultInputs(30, 200), reduces: 10, vocabulary: 400 };
+      jobs.expectDone(withoutFaults(jobs.submit(spec), 5));
     },
   },
 ];

@@ -2,39 +2,32 @@
 
 import { planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { attemptsOf, endedTasks } from '../checks/attempts.ts';
+import { endedTasks } from '../checks/attempts.ts';
 import {
   actions,
   endAllFaults,
   randomPlan,
   setSweepCrashMode,
   workerRunning,
-  workersOf,
   workerWithMapOutput,
 } from '../checks/faults.ts';
-import {
-  defaultInputs,
-  jobClient,
-  RECOVERY_LIMIT_TEXT,
-  RECOVERY_MS,
-} from '../checks/job-client.ts';
+import { jobClient } from '../checks/job-client.ts';
+import { DISK_BYTES_MAX, RECOVERY_MS, SLOW_FSYNC_MS } from '../checks/limits.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { defaultInputs } from '../checks/submitted-jobs.ts';
+import { runUntilStep } from '../checks/task-steps.ts';
 import type { MapReduceContract } from '../checks/types.ts';
+import { withWorkers, workersOf } from '../checks/workers.ts';
 
-/**
- * After `JOBS` jobs of four map tasks each, a worker's files must fit in `DISK_BYTES_MAX`. That is
- * enough for the map output of two jobs in any format.
- */
+/** After so many jobs, a worker's files must fit in `DISK_BYTES_MAX`. */
 const JOBS = 8;
-const WORDS = [100, 100, 100, 100];
-const DISK_BYTES_MAX = 16 * 1024;
 
 export const leases: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'B1',
     title: 'the tasks of a worker that crashes are done by others',
-    points: 5,
-    nodes: { m: 1, f: 1, w: 4 },
+    points: 4,
+    nodes: withWorkers(4),
     seeds: SCRIPTED,
     lookAt: 'how is it noticed that a worker is gone, and which tasks does it leave?',
     run(cluster) {
@@ -48,15 +41,15 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       const second = workerRunning(cluster, 'reduce') ?? cluster.ids.w2;
       cluster.crash(second);
       cluster.after(cluster.draw.int(20, 1500), () => cluster.restart(second));
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      jobs.expectDone();
     },
   },
   {
     id: 'B2',
     title: 'an output file is complete or absent, whenever a worker crashes',
-    points: 6,
-    nodes: { m: 1, f: 1, w: 2 },
-    seeds: { test: 1, grade: 5 },
+    points: 5,
+    nodes: withWorkers(2),
+    seeds: { test: 3, grade: 6 },
     sweep: ['fsync', 'write', 'send'],
     sweepOf: ['w'],
     lookAt: 'what is on the file service when the worker crashes between two writes?',
@@ -67,36 +60,36 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       // A worker that crashes early restarts soon. One that crashes late stays down.
       cluster.run(400);
       restartAll(cluster, workersOf(cluster));
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      jobs.expectDone();
     },
   },
   {
     id: 'B3',
     title: 'map tasks whose output was lost with a disk are run again',
-    points: 6,
-    nodes: { m: 1, f: 1, w: 4 },
+    points: 4,
+    nodes: withWorkers(4),
     seeds: SCRIPTED,
     lookAt:
       'a map task is done, and its output cannot be fetched: which node notices, and which must know?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const { job } = jobs.submit({ words: defaultInputs(8), reduces: 7 });
-      cluster.runUntil(() => endedTasks(attemptsOf(cluster), job.id, 'map').size === 8, 5000);
+      cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size === 8, 5000);
       // The disk is wiped before the first reduce task has fetched anything, or a little later.
       if (cluster.draw.chance(0.5)) cluster.run(cluster.draw.int(5, 100));
       const worker = workerWithMapOutput(cluster) ?? cluster.ids.w1;
       cluster.wipe(worker);
       if (cluster.seed % 2 === 0)
         cluster.after(cluster.draw.int(10, 500), () => cluster.restart(worker));
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      jobs.expectDone();
     },
   },
   {
     id: 'B4',
     title: 'after a power cut no worker serves an incomplete map output',
-    points: 4,
-    nodes: { m: 1, f: 1, w: 2 },
-    seeds: SCRIPTED,
+    points: 3,
+    nodes: withWorkers(2),
+    seeds: { test: 6, grade: 20 },
     lookAt:
       'what must be true of the disk when a worker reports a map task? (Disk, in faultlab/node)',
     run(cluster) {
@@ -104,26 +97,26 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       const workers = workersOf(cluster);
       for (const worker of workers) {
         cluster.onCrash(worker, 'torn');
-        cluster.disk(worker, { writeMs: 1, fsyncMs: 15 });
+        cluster.disk(worker, { writeMs: 1, fsyncMs: SLOW_FSYNC_MS });
       }
       const { job } = jobs.submit({ words: defaultInputs(8), reduces: 3 });
       // Crash the workers whenever the output of a map task is on its way to the disk.
       for (let maps = 2; maps <= 8; maps += 2) {
-        const hasMaps = () => endedTasks(attemptsOf(cluster), job.id, 'map').size >= maps;
+        const hasMaps = () => endedTasks(cluster, job.id, 'map').size >= maps;
         cluster.runUntil(hasMaps, RECOVERY_MS);
         cluster.run(cluster.draw.int(2, 12));
         crashAll(cluster, workers);
         cluster.run(10);
         restartAll(cluster, workers);
       }
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      jobs.expectDone();
     },
   },
   {
     id: 'B5',
     title: 'a lost reply costs a message, and not the job',
-    points: 4,
-    nodes: { m: 1, f: 1, w: 3 },
+    points: 3,
+    nodes: withWorkers(3),
     seeds: SCRIPTED,
     lookAt:
       'a rename is repeated, and the reply is no-file: what has happened? (contract, FileRpcs)',
@@ -143,23 +136,31 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       });
       cluster.note('three in ten replies are lost');
       jobs.submit({ words: defaultInputs(6), reduces: 4 });
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      jobs.expectDone();
     },
   },
   {
     id: 'B6',
     title: 'the disks of workers do not fill up over many jobs',
-    points: 3,
-    nodes: { m: 1, f: 1, w: 2 },
-    seeds: { test: 1, grade: 10 },
+    points: 2,
+    nodes: withWorkers(2),
+    seeds: { test: 2, grade: 10 },
     lookAt: 'until when may a worker still fetch the output of a map task?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      for (let i = 0; i < JOBS; i++) {
-        jobs.submit({ words: WORDS, reduces: 1 });
-        jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      const workers = workersOf(cluster);
+      for (const worker of workers) cluster.onCrash(worker, 'keep');
+      for (let i = 1; i <= JOBS; i++) {
+        jobs.submit({ words: defaultInputs(4, 100), reduces: 1, hasNewOutputs: true });
+        // A worker that restarts no longer knows which files it has written.
+        if (cluster.seed % 2 === 0 && i <= JOBS - 2) {
+          runUntilStep(cluster, 'reduce begins');
+          crashAll(cluster, workers);
+          restartAll(cluster, workers);
+        }
+        jobs.expectDone();
       }
-      for (const worker of workersOf(cluster)) {
+      for (const worker of workers) {
         const bytes = cluster.diskBytes(worker);
         cluster.expect(bytes <= DISK_BYTES_MAX, {
           kind: 'contract',
@@ -173,16 +174,15 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'B7',
     title: 'through crashes, lost and full disks, cuts and loss, the outputs are right',
-    points: 2,
-    nodes: { m: 1, f: 1, w: 4 },
+    points: 1,
+    nodes: withWorkers(4),
     seeds: RANDOM,
     lookAt: 'which task is open, and what does its worker wait for?',
     ...planned(actions, randomPlan(['crashWorker', 'loseDisk', 'fillDisk', 'cutWorker'])),
     run(cluster) {
       cluster.run(500);
       endAllFaults(cluster);
-      if (jobClient(cluster).last === undefined) return;
-      jobClient(cluster).expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      jobClient(cluster).expectDone();
     },
   },
 ];

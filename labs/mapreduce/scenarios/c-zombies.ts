@@ -1,29 +1,28 @@
 /** Part C: workers that continue after a long pause, and workers that are slow. */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { attemptsOf, endedTasks, hasEnded, type TaskAttempt } from '../checks/attempts.ts';
-import { actions, randomPlan, workersOf } from '../checks/faults.ts';
-import {
-  defaultInputs,
-  FAULT_FREE_LIMIT_TEXT,
-  faultFreeLimitMs,
-  jobClient,
-  RECOVERY_LIMIT_TEXT,
-  RECOVERY_MS,
-  type SubmittedJob,
-} from '../checks/job-client.ts';
+import { attemptsOf, hasEnded, type TaskAttempt } from '../checks/attempts.ts';
+import { expectFewAttempts } from '../checks/costs.ts';
+import { actions, randomPlan } from '../checks/faults.ts';
+import { jobClient } from '../checks/job-client.ts';
+import { LATE_MS, RECOVERY_MS, SLOWDOWN, WITH_STRAGGLER, withoutFaults } from '../checks/limits.ts';
+import { expectTwoJobsDone, runNextJob } from '../checks/next-job.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
-import { expectTwoJobsDone, runNextJob } from '../checks/steps.ts';
+import { defaultInputs } from '../checks/submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract, MapReduceMessage } from '../checks/types.ts';
+import { isWorker, withWorkers, workersOf } from '../checks/workers.ts';
 import { COORDINATOR } from '../contract.ts';
 import { ganttChart } from '../feedback/gantt-chart.ts';
 
-const LATE_MS = 5000;
-const SLOWDOWN = 40;
-const SLOW_JOB_MS = 3000;
-/** How many extra attempts a job may take without faults. */
-const EXTRA_ATTEMPTS_MAX = 3;
+/** When a worker becomes slow: before the job, or with the `nth` function of a phase. */
+const STRAGGLERS = [
+  'from the start',
+  { phase: 'reduce', nth: 1 },
+  { phase: 'reduce', nth: 4 },
+  { phase: 'map', nth: 12 },
+] as const;
 
 /**
  * The points in a reduce task at which a pause does the most harm. Each returns the worker to
@@ -55,7 +54,7 @@ function pauseAtPoint(cluster: MapReduceCluster): () => NodeId | undefined {
   const hasWritten = new Set<NodeId>();
   let paused: NodeId | undefined;
   const pause = (worker: NodeId | undefined) => {
-    if (paused !== undefined || !worker?.startsWith('w')) return;
+    if (paused !== undefined || worker === undefined || !isWorker(worker)) return;
     paused = worker;
     cluster.after(0, () => cluster.pause(worker));
   };
@@ -90,8 +89,8 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'C1',
     title: 'a paused worker whose task was done by others changes nothing when it continues',
-    points: 7,
-    nodes: { m: 1, f: 1, w: 3 },
+    points: 5,
+    nodes: withWorkers(3),
     seeds: { test: 2 * PAUSE_POINT_COUNT, grade: 6 * PAUSE_POINT_COUNT },
     lookAt:
       'the worker may be paused between any two lines of your code: which of the lines after it can do harm?',
@@ -99,7 +98,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       const jobs = jobClient(cluster);
       const paused = pauseAtPoint(cluster);
       jobs.submit({ words: defaultInputs(6), reduces: 4 });
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      jobs.expectDone();
       const resumeAll = () => {
         for (const worker of workersOf(cluster)) cluster.resume(worker);
       };
@@ -115,17 +114,34 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'C2',
     title: `a worker that is ${SLOWDOWN} times slower does not delay the job`,
-    points: 6,
-    nodes: { m: 1, f: 1, w: 4 },
-    seeds: SCRIPTED,
+    points: 5,
+    nodes: withWorkers(4),
+    seeds: seedsFor(STRAGGLERS, 2),
     lookAt: 'what could the workers do that have no task? (MapReduce, §3.6)',
     run(cluster) {
+      const straggler = caseOf(cluster, STRAGGLERS);
+      const slowDown = (worker: NodeId) => cluster.cpu(worker, { speed: 1 / SLOWDOWN });
       const jobs = jobClient(cluster);
-      cluster.cpu(cluster.draw.pick(workersOf(cluster)), { speed: 1 / SLOWDOWN });
+      // In every second round of the cases, an earlier job has had much longer tasks.
+      if (Math.floor((cluster.seed - 1) / STRAGGLERS.length) % 2 === 1) {
+        jobs.expectDone(
+          withoutFaults(jobs.submit({ words: defaultInputs(4, 500), reduces: 1 }), 1),
+        );
+        cluster.run(3000);
+      }
+      if (straggler === 'from the start') slowDown(cluster.draw.pick(workersOf(cluster)));
       cluster.run(200);
-      const { submittedMs } = jobs.submit({ words: defaultInputs(12), reduces: 4 });
-      const limit = `within ${SLOW_JOB_MS / 1000} s when one of four workers is ${SLOWDOWN} times slower`;
-      const { doneMs = 0 } = jobs.expectDone(SLOW_JOB_MS, limit);
+      const submission = jobs.submit({ words: defaultInputs(12), reduces: 4 });
+      if (straggler !== 'from the start') {
+        let begun = 0;
+        cluster.onEmit((worker, name, value) => {
+          if (name === 'begins' && value.phase === straggler.phase && ++begun === straggler.nth)
+            slowDown(worker);
+        });
+        cluster.runUntil(() => begun >= straggler.nth, RECOVERY_MS);
+      }
+      jobs.expectDone(WITH_STRAGGLER);
+      const { submittedMs, doneMs = 0 } = submission;
       cluster.reportMetric(`done after ${formatSeconds(doneMs - submittedMs)}`);
       for (const line of ganttChart(cluster, submittedMs)) cluster.reportMetric(line);
     },
@@ -133,38 +149,45 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'C3',
     title: 'a task that takes much longer than the others is completed',
-    points: 5,
-    nodes: { m: 1, f: 1, w: 3 },
+    points: 4,
+    nodes: withWorkers(3),
     seeds: SCRIPTED,
     lookAt: 'how does the coordinator tell a worker that is busy from one that is gone?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      // The first map takes 8 s, longer than the coordinator should wait for a silent worker.
-      const { workMs } = jobs.submit({ words: [2000, ...defaultInputs(4)], reduces: 2 });
-      jobs.expectDone(faultFreeLimitMs(workMs, 1), FAULT_FREE_LIMIT_TEXT);
+      // One map task takes 8 s, or all tasks take over 10 s: longer than any worker may be silent.
+      const spec =
+        cluster.seed % 2 === 1
+          ? { words: [2000, ...defaultInputs(4)], reduces: 2 }
+          : { words: defaultInputs(3, 3500), reduces: 1 };
+      jobs.expectDone(withoutFaults(jobs.submit(spec), 1));
     },
   },
   {
     id: 'C4',
     title: 'on a calm cluster hardly any task runs twice',
-    points: 5,
-    nodes: { m: 1, f: 1, w: 4 },
+    points: 4,
+    nodes: withWorkers(4),
     seeds: SCRIPTED,
     lookAt: 'which tasks are worth a second worker, and when?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      const words = Array.from({ length: 24 }, () => cluster.draw.int(35, 65));
-      words[cluster.draw.int(0, 23)] = 150;
-      const submission = jobs.submit({ words, reduces: 8 });
-      jobs.expectDone(faultFreeLimitMs(submission.workMs, 3), FAULT_FREE_LIMIT_TEXT);
-      expectFewAttempts(cluster, submission);
+      // The later jobs show timers and times that are left over from the boot or an earlier job.
+      for (const pauseMs of [0, 0, 5000]) {
+        cluster.run(pauseMs);
+        const words = Array.from({ length: 24 }, () => cluster.draw.int(35, 65));
+        words[cluster.draw.int(0, 23)] = 150;
+        const submission = jobs.submit({ words, reduces: 8 });
+        jobs.expectDone(withoutFaults(submission, 3));
+        expectFewAttempts(cluster, submission);
+      }
     },
   },
   {
     id: 'C5',
     title: 'late messages change nothing about a task or a job that is done',
-    points: 4,
-    nodes: { m: 1, f: 1, w: 3 },
+    points: 3,
+    nodes: withWorkers(3),
     seeds: SCRIPTED,
     lookAt: 'a message arrives after five seconds: which job, task and attempt is it about?',
     run(cluster) {
@@ -185,7 +208,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       cluster.note('some of what workers tell the coordinator takes up to 5 s');
       for (let round = 0; round < 2; round++) {
         jobs.submit({ words: defaultInputs(12), reduces: 2 });
-        jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+        jobs.expectDone();
         cluster.run(cluster.draw.pick([100, LATE_MS]));
       }
       cluster.run(LATE_MS); // Give late outputs time to appear; `atomicOutputs` catches them.
@@ -195,8 +218,8 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     id: 'C6',
     title:
       'through pauses, slow workers, crashes and cuts, the outputs are right, and none appears late',
-    points: 3,
-    nodes: { m: 1, f: 1, w: 5 },
+    points: 2,
+    nodes: withWorkers(5),
     seeds: RANDOM,
     lookAt: 'which worker acts on something that is no longer true?',
     ...planned(
@@ -206,19 +229,3 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     run: expectTwoJobsDone,
   },
 ];
-
-function expectFewAttempts(cluster: MapReduceCluster, { job, submittedMs }: SubmittedJob): void {
-  const attempts = attemptsOf(cluster).filter((run) => run.job === job.id);
-  const tasks = job.inputs.length + job.outputs.length;
-  const extraAttempts =
-    attempts.length -
-    endedTasks(attempts, job.id, 'map').size -
-    endedTasks(attempts, job.id, 'reduce').size;
-  cluster.expect(extraAttempts <= EXTRA_ATTEMPTS_MAX, {
-    kind: 'contract',
-    ruleId: 'needless-runs',
-    rule: `On a calm cluster a job of ${tasks} tasks costs at most ${tasks + EXTRA_ATTEMPTS_MAX} runs (handout, The contract)`,
-    evidence: `no worker failed, and the ${tasks} tasks of ${job.id} were run ${attempts.length} times`,
-    picture: ganttChart(cluster, submittedMs),
-  });
-}

@@ -1,65 +1,125 @@
 /** Part D: the coordinator crashes, and comes back with its disk. */
 
 import { planned, type Scenario } from 'faultlab';
-import { formatSeconds } from '../../kit/format.ts';
-import { attemptsOf, formatTask, hasEnded } from '../checks/attempts.ts';
-import { actions, randomPlan, setSweepCrashMode, workersOf } from '../checks/faults.ts';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { restartAll } from '../../kit/faults.ts';
+import { endedTasks } from '../checks/attempts.ts';
+import { CoordinatorCrashes } from '../checks/coordinator-crashes.ts';
+import { actions, randomPlan, setSweepCrashMode } from '../checks/faults.ts';
+import { jobClient } from '../checks/job-client.ts';
+import { type LateRenames, runWithLateRenames } from '../checks/late-renames.ts';
 import {
-  defaultInputs,
-  jobClient,
-  RECOVERY_LIMIT_TEXT,
+  DURABLE_AFTER_MS,
+  LONGEST_FAULT_MS,
   RECOVERY_MS,
-} from '../checks/job-client.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
-import { expectTwoJobsDone } from '../checks/steps.ts';
-import type { MapReduceContract } from '../checks/types.ts';
+  SLOW_FSYNC_MS,
+} from '../checks/limits.ts';
+import { expectTwoJobsDone } from '../checks/next-job.ts';
+import { RANDOM, SWARM_SEEDS } from '../checks/seeds.ts';
+import { defaultInputs } from '../checks/submitted-jobs.ts';
+import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
+import { withWorkers, workersOf } from '../checks/workers.ts';
+import { runZombieRace, ZOMBIE_RACES } from '../checks/zombie-races.ts';
 import { COORDINATOR } from '../contract.ts';
-import { ganttChart } from '../feedback/gantt-chart.ts';
+import { swarmOf } from './h-swarm.ts';
 
-/** A task that finished this long before the coordinator crashed must not run again. */
-const DURABLE_AFTER_MS = 500;
+type CrashCase = (cluster: MapReduceCluster, crashes: CoordinatorCrashes) => void;
+
+function runIntoJob(cluster: MapReduceCluster, maps = 15): void {
+  jobClient(cluster).submit({ words: defaultInputs(maps), reduces: 5 });
+  cluster.run(cluster.draw.int(800, 1500));
+}
+
+/** Each case begins a job, and crashes the coordinator when some of its tasks are long done. */
+const CRASHES_IN_A_JOB: readonly CrashCase[] = [
+  function once(cluster, crashes) {
+    runIntoJob(cluster);
+    crashes.crash(cluster.draw.int(50, 1000));
+  },
+  function amongReduceTasks(cluster, crashes) {
+    const { job } = jobClient(cluster).submit({ words: defaultInputs(30, 150), reduces: 15 });
+    cluster.runUntil(() => endedTasks(cluster, job.id, 'reduce').size >= 10, 2 * RECOVERY_MS);
+    crashes.crash(cluster.draw.int(50, 1000));
+  },
+  function forLong(cluster, crashes) {
+    runIntoJob(cluster);
+    crashes.crash(LONGEST_FAULT_MS);
+  },
+  function inTheSecondJob(cluster, crashes) {
+    jobClient(cluster).submit({ words: defaultInputs(18, 10), reduces: 7 });
+    jobClient(cluster).expectDone();
+    runIntoJob(cluster);
+    crashes.crash(cluster.draw.int(50, 1000));
+  },
+  function withTornRecords(cluster, crashes) {
+    runIntoJob(cluster, 60);
+    for (let i = 0; i < 3; i++) {
+      crashes.crashInWrite(50);
+      cluster.run(1000);
+    }
+  },
+  function duringRecovery(cluster, crashes) {
+    runIntoJob(cluster);
+    crashes.crash(50);
+    for (let i = 0; i < 3; i++) crashes.crashInWrite(50);
+    crashes.crash(50);
+  },
+  function withMessagesAtBoot(cluster, crashes) {
+    runIntoJob(cluster);
+    crashes.crashAndHoldMessages(700);
+  },
+];
+
+/** Cuts the power of the coordinator, and of the workers as well, so that no report comes again. */
+const powerCut = (hits: 'coordinator' | 'all', afterMs: number) => (cluster: MapReduceCluster) => {
+  cluster.run(afterMs);
+  cluster.crash(COORDINATOR);
+  if (hits === 'all') for (const worker of workersOf(cluster)) cluster.crash(worker);
+  cluster.run(100);
+  restartAll(cluster);
+};
+
+const LATE_RENAMES: readonly LateRenames[] = (['all', 'coordinator'] as const).flatMap((hits) =>
+  [0, 100].flatMap((afterMs) =>
+    [50, 250].map((words) => ({ words, lateForMs: 4500, meanwhile: powerCut(hits, afterMs) })),
+  ),
+);
+
+/** How long after the end of a job the coordinator crashes, and whether the next job waits. */
+const CRASHES_BETWEEN_JOBS = [0, DURABLE_AFTER_MS + 100].flatMap((afterMs) =>
+  [4000, 0].map((idleMs) => ({ afterMs, idleMs })),
+);
+
+const RACES_IN_ONE_JOB = ZOMBIE_RACES.filter(({ resumesInNextJob }) => !resumesInNextJob);
+
+/** A crash loses all that is not durable, and a slow disk leaves more time for that. */
+function makeCoordinatorDiskFragile(cluster: MapReduceCluster): void {
+  cluster.onCrash(COORDINATOR, 'lose');
+  cluster.disk(COORDINATOR, { fsyncMs: SLOW_FSYNC_MS });
+}
 
 export const restarts: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'D1',
     title: 'after a crash of the coordinator the job continues, and no finished task runs again',
-    points: 7,
-    nodes: { m: 1, f: 1, w: 3 },
-    seeds: SCRIPTED,
+    points: 5,
+    nodes: withWorkers(3),
+    seeds: seedsFor(CRASHES_IN_A_JOB, 3),
     lookAt: 'what must the coordinator remember, and since when is it on its disk?',
     run(cluster) {
-      const jobs = jobClient(cluster);
-      const { job, submittedMs } = jobs.submit({ words: defaultInputs(15), reduces: 5 });
-      cluster.run(cluster.draw.int(800, 1500));
-      const crashedMs = cluster.nowMs;
-      const finished = attemptsOf(cluster).filter(
-        (run) => hasEnded(run) && (run.toMs ?? 0) < crashedMs - DURABLE_AFTER_MS,
-      );
-      cluster.crash(COORDINATOR);
-      cluster.run(cluster.draw.int(50, 1000));
-      cluster.restart(COORDINATOR);
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
-      const repeated = attemptsOf(cluster).find(
-        (run) =>
-          run.job === job.id &&
-          run.fromMs > crashedMs &&
-          finished.some((done) => formatTask(done) === formatTask(run)),
-      );
-      cluster.expect(repeated === undefined, {
-        kind: 'contract',
-        ruleId: 'run-again',
-        rule: 'What was finished half a second before the coordinator crashed is not run again (handout, The contract)',
-        evidence: `${repeated && formatTask(repeated)} had been run to the end before ${COORDINATOR} crashed at ${formatSeconds(crashedMs)}, and began again on ${repeated?.worker} at ${formatSeconds(repeated?.fromMs ?? 0)}`,
-        picture: ganttChart(cluster, submittedMs),
-      });
+      const crashes = new CoordinatorCrashes(cluster);
+      if (cluster.draw.chance(0.5)) cluster.onCrash(COORDINATOR, 'lose');
+      caseOf(cluster, CRASHES_IN_A_JOB)(cluster, crashes);
+      jobClient(cluster).expectDone();
+      crashes.expectNothingRunAgain();
     },
   },
   {
     id: 'D2',
     title: 'a crash of the coordinator does no harm, at whichever message or disk operation',
-    points: 5,
-    nodes: { m: 1, f: 1, w: 2 },
-    seeds: { test: 1, grade: 5 },
+    points: 4,
+    nodes: withWorkers(2),
+    seeds: { test: 3, grade: 6 },
     sweep: ['fsync', 'write', 'send'],
     sweepOf: ['m'],
     lookAt:
@@ -67,24 +127,27 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       setSweepCrashMode(cluster, [COORDINATOR]);
       const jobs = jobClient(cluster);
-      const submission = jobs.submit({ words: [30, 30], reduces: 2, vocabulary: 60 });
       const hasCrashed = () => !cluster.isUp(COORDINATOR);
-      cluster.runUntil(() => hasCrashed() || submission.doneMs !== undefined, RECOVERY_MS);
-      if (hasCrashed()) cluster.run(100);
-      cluster.restart(COORDINATOR);
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      // The second job replaces the records of the first, and has more tasks.
+      for (const tasks of [1, 2]) {
+        jobs.submit({ words: defaultInputs(tasks, 30), reduces: tasks, vocabulary: 60 });
+        cluster.runUntil(() => hasCrashed() || jobs.current === undefined, RECOVERY_MS);
+        if (hasCrashed()) cluster.run(100);
+        cluster.restart(COORDINATOR);
+        jobs.expectDone();
+      }
     },
   },
   {
     id: 'D3',
     title: 'workers that still follow orders from before a crash of the coordinator do no harm',
-    points: 4,
-    nodes: { m: 1, f: 1, w: 3 },
-    seeds: { test: 4, grade: 24 },
+    points: 2,
+    nodes: withWorkers(3),
+    seeds: { test: 8, grade: 24 },
     lookAt: 'how does the coordinator tell an attempt of its earlier life from one of this life?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      jobs.submit({ words: Array.from({ length: 16 }, () => 25), reduces: 4 });
+      jobs.submit({ words: defaultInputs(16, 25), reduces: 4 });
       cluster.run(cluster.draw.int(120, 350));
       cluster.crash(COORDINATOR);
       cluster.run(cluster.draw.int(5, 60));
@@ -93,15 +156,15 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
       cluster.pause(slow);
       cluster.run(cluster.draw.int(20, 400));
       cluster.resume(slow);
-      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+      jobs.expectDone();
       cluster.run(1000);
     },
   },
   {
     id: 'D4',
     title: 'through all these faults the outputs are right, and none appears late',
-    points: 4,
-    nodes: { m: 1, f: 1, w: 4 },
+    points: 2,
+    nodes: withWorkers(4),
     seeds: RANDOM,
     lookAt: 'which node still knows something from before the last crash, and is it still true?',
     ...planned(
@@ -116,5 +179,58 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
       ]),
     ),
     run: expectTwoJobsDone,
+  },
+  {
+    id: 'D5',
+    title: 'a rename that outlives a crash of the coordinator does no harm',
+    points: 2,
+    nodes: withWorkers(3),
+    seeds: seedsFor(LATE_RENAMES, 2),
+    lookAt: 'a rename is on its way: what does the disk of the coordinator say about it?',
+    run(cluster) {
+      makeCoordinatorDiskFragile(cluster);
+      runWithLateRenames(cluster, caseOf(cluster, LATE_RENAMES));
+    },
+  },
+  {
+    id: 'D6',
+    title: 'a job that is done stays done after a crash of the coordinator',
+    points: 1,
+    nodes: withWorkers(3),
+    seeds: seedsFor(CRASHES_BETWEEN_JOBS, 2),
+    lookAt: 'the disk names a job whose outputs are gone: what does the coordinator conclude?',
+    run(cluster) {
+      const { afterMs, idleMs } = caseOf(cluster, CRASHES_BETWEEN_JOBS);
+      const [jobs, crashes] = [jobClient(cluster), new CoordinatorCrashes(cluster)];
+      makeCoordinatorDiskFragile(cluster);
+      for (const tasks of [3, 2, 4]) {
+        jobs.submit({ words: defaultInputs(tasks), reduces: tasks });
+        jobs.expectDone();
+        cluster.run(afterMs);
+        crashes.crash(50);
+        if (idleMs > 0) cluster.run(idleMs);
+      }
+      crashes.expectNothingRunAgain();
+    },
+  },
+  {
+    id: 'D7',
+    title: 'a worker that is paused across a crash of the coordinator changes nothing',
+    points: 2,
+    nodes: withWorkers(3),
+    seeds: seedsFor(RACES_IN_ONE_JOB),
+    lookAt: 'can an attempt of this life have the name, or the files, of the paused one?',
+    run(cluster) {
+      const crash = () => new CoordinatorCrashes(cluster).crash(cluster.draw.int(5, 60));
+      runZombieRace(cluster, caseOf(cluster, RACES_IN_ONE_JOB), crash);
+    },
+  },
+  {
+    id: 'D8',
+    title: 'jobs survive any mix of all faults of the contract',
+    points: 2,
+    seeds: SWARM_SEEDS,
+    lookAt: 'what had the coordinator done that its disk did not say?',
+    ...swarmOf('D'),
   },
 ];

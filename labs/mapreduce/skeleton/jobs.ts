@@ -29,12 +29,17 @@ const COST_MS = { map: 4, reduce: 1 };
 
 const wordsOf = (text: string) => text.split(/\s+/).filter((word) => word !== '');
 
-/** The reduce task that gets this key. */
-function partOf(key: string, parts: number): number {
+function hashOf(text: string): number {
   let hash = 0;
-  for (const character of key) hash = (Math.imul(hash, 31) + character.charCodeAt(0)) >>> 0;
-  return hash % parts;
+  for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) >>> 0;
+  return hash;
 }
+
+/** The reduce task that gets this key. */
+const partOf = (key: string, parts: number) => hashOf(key) % parts;
+
+/** A hash of a function's result, by which the grader knows whether it is the right one. */
+export const digestOf = (result: unknown): number => hashOf(JSON.stringify(result));
 
 /** The pairs of one input, by reduce task. */
 export function mapped({ app, inputs, outputs }: Job, task: number, text: string): Pair[][] {
@@ -74,9 +79,10 @@ export class JobFunctions implements Functions {
 
   async #run<T>({ id }: Job, phase: Phase, task: number, size: number, compute: () => T) {
     const run = { job: id, phase, task };
-    this.#node.emit('begins', run);
+    this.#node.emit('begins', { ...run, size });
     await this.#node.work(size * COST_MS[phase]);
-    this.#node.emit('ends', run);
-    return compute();
+    const result = compute();
+    this.#node.emit('ends', { ...run, digest: digestOf(result) });
+    return result;
   }
 }

@@ -11,7 +11,8 @@ import Worker from './worker.ts';
 
 class WorkerProgram {
   constructor(node: Context) {
-    new Worker(node, new JobFunctions(node));
+    // The grader believes what a worker emits, so only the functions may emit.
+    new Worker({ ...node, emit() {} }, new JobFunctions(node));
   }
 }
 

@@ -1,8 +1,10 @@
-/** Steps that the scenarios of parts C and D share. */
+/** Runs a second job, to which what is left of the first one can do harm. */
 
-import { endAllFaults, workersOf } from './faults.ts';
-import { defaultInputs, jobClient, RECOVERY_LIMIT_TEXT, RECOVERY_MS } from './job-client.ts';
+import { endAllFaults } from './faults.ts';
+import { jobClient } from './job-client.ts';
+import { defaultInputs, submittedJobsOf } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
+import { workersOf } from './workers.ts';
 
 /** Runs another job with the same output names, as a nightly job would. */
 export function runNextJob(cluster: MapReduceCluster, duringJob: () => void): void {
@@ -10,7 +12,7 @@ export function runNextJob(cluster: MapReduceCluster, duringJob: () => void): vo
   jobs.submit({ words: defaultInputs(6), reduces: 4 });
   cluster.run(cluster.draw.int(50, 700));
   duringJob();
-  jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+  jobs.expectDone();
   cluster.run(2000); // Give late outputs time to appear; `atomicOutputs` catches them.
 }
 
@@ -18,10 +20,10 @@ export function runNextJob(cluster: MapReduceCluster, duringJob: () => void): vo
  * After a plan, its job must finish. So must a second job, during which the paused workers resume.
  */
 export function expectTwoJobsDone(cluster: MapReduceCluster): void {
-  if (jobClient(cluster).last === undefined) return;
+  if (submittedJobsOf(cluster).length === 0) return;
   const paused = workersOf(cluster).filter((worker) => cluster.isPaused(worker));
   endAllFaults(cluster, paused.slice(0, 2));
-  jobClient(cluster).expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
+  jobClient(cluster).expectDone();
   runNextJob(cluster, () => {
     for (const worker of paused) cluster.resume(worker);
   });

@@ -1,0 +1,146 @@
+/** The contract as data. The handout's list of rules is generated from it. */
+
+import type { Connectivity, SimulatedClause } from 'faultlab';
+import { COORDINATOR, FILES } from '../contract.ts';
+import { attemptsOf, isRunning } from './attempts.ts';
+import { expectNoIdleWorker, expectQuietWhileIdle, idleWorkersIn } from './costs.ts';
+import { jobClient } from './job-client.ts';
+import {
+  AFTER_FAULTS,
+  DISK_BYTES_MAX,
+  DURABLE_AFTER_MS,
+  EXTRA_ATTEMPTS_MAX,
+  FIRST_TASK_MS,
+  IDLE_REQUESTS_PER_S_MAX,
+  RECOVERY_MS,
+  SLOW_JOB_MS,
+  SLOWDOWN,
+} from './limits.ts';
+import { defaultInputs } from './submitted-jobs.ts';
+import type { MapReduceCluster, MapReduceContract } from './types.ts';
+import { isWorker, workersOf } from './workers.ts';
+
+const CALM = 'While nothing fails';
+const FROM_B = 'From part B on';
+const FROM_C = 'From part C on';
+
+export const clauses: readonly SimulatedClause<MapReduceContract>[] = [
+  {
+    id: 'output',
+    text: 'When `run` resolves, the output files have the same lines as those of a sequential run, in any order. A task may run more than once.',
+  },
+  { id: 'rejected', text: '`run` never rejects.' },
+  { id: 'phases', text: 'No reduce task begins before every map task of its job has ended.' },
+  {
+    id: 'not-run',
+    text: 'Only workers run the functions of a job, and each task runs on its real input.',
+  },
+  {
+    id: 'map-output',
+    text: 'The pairs of a map task stay on the disk of its worker, or in its memory, and go only to other workers. Workers write only the texts of reduce tasks to the file service. They may choose any file names.',
+  },
+  {
+    id: 'slow-job',
+    when: CALM,
+    text: 'A job is done within 1.5 × what its work takes on these workers, and 1 s.',
+  },
+  {
+    id: 'late-begin',
+    when: CALM,
+    text: `The first task of a job begins within ${FIRST_TASK_MS / 1000} s.`,
+  },
+  {
+    id: 'idle-worker',
+    when: CALM,
+    text: 'In a job with enough tasks, every worker gets at least one.',
+    afterRecovery: expectAllWorkersRejoin,
+  },
+  {
+    id: 'chatter',
+    when: CALM,
+    text: `While there is no job, a worker costs at most ${IDLE_REQUESTS_PER_S_MAX} requests per second.`,
+    afterRecovery(cluster) {
+      expectAllJobsDone(cluster);
+      expectQuietWhileIdle(cluster);
+    },
+  },
+  {
+    id: 'half-output',
+    when: FROM_B,
+    text: 'An output file is complete or absent at every moment.',
+  },
+  {
+    id: 'not-done',
+    when: FROM_B,
+    text: `Once nothing fails any more, a job is done within ${RECOVERY_MS / 1000} s, even if only one worker is left.`,
+    whileFaulty(cluster, connectivity) {
+      if (canWork(connectivity)) expectJobDone(cluster, connectivity);
+    },
+    afterRecovery: expectAllJobsDone,
+  },
+  {
+    id: 'disk-grows',
+    when: FROM_B,
+    text: `After eight jobs of four map tasks with 100 words each, the disk of a worker holds at most ${DISK_BYTES_MAX / 1024} KiB.`,
+  },
+  {
+    id: 'late-output',
+    when: FROM_C,
+    text: 'No file appears under the name of an output when the job is done. The caller has taken the outputs away, and the next job may use the same names.',
+  },
+  {
+    id: 'straggler',
+    when: FROM_C,
+    text: `When one of four workers is ${SLOWDOWN} times slower, 12 map and 4 reduce tasks are done within ${SLOW_JOB_MS / 1000} s.`,
+  },
+  {
+    id: 'needless-runs',
+    when: FROM_C,
+    text: `While nothing fails, 32 tasks cost at most ${32 + EXTRA_ATTEMPTS_MAX} runs.`,
+  },
+  {
+    id: 'run-again',
+    when: 'In part D',
+    text: `A task that was done ${DURABLE_AFTER_MS / 1000} s before a crash of the coordinator does not run again.`,
+  },
+];
+
+/** Whether the only faults that are left are workers that do not come back. */
+function canWork({ running, reaches }: Connectivity): boolean {
+  const isConnected = running.every((a) => running.every((b) => reaches(a, b)));
+  return (
+    isConnected &&
+    running.includes(COORDINATOR) &&
+    running.includes(FILES) &&
+    running.some(isWorker)
+  );
+}
+
+/** A function keeps the speed at which it began, so the deadline counts from the end of those. */
+function expectJobDone(cluster: MapReduceCluster, { running } = { running: cluster.nodes }): void {
+  const jobs = jobClient(cluster);
+  const { current } = jobs;
+  const begun = attemptsOf(cluster).filter(({ worker }) => running.includes(worker));
+  const slow = begun.filter(isRunning);
+  cluster.runUntil(() => jobs.current !== current || !slow.some(isRunning), RECOVERY_MS);
+  if (jobs.current === current) jobs.expectDone(AFTER_FAULTS);
+}
+
+function expectAllJobsDone(cluster: MapReduceCluster): void {
+  while (jobClient(cluster).current !== undefined) expectJobDone(cluster);
+}
+
+/** A coordinator may distrust a worker that has failed, but not for good. */
+function expectAllWorkersRejoin(cluster: MapReduceCluster): void {
+  const jobs = jobClient(cluster);
+  const runJob = (mapsPerWorker: number) => {
+    expectAllJobsDone(cluster);
+    const words = defaultInputs(mapsPerWorker * workersOf(cluster).length);
+    const submission = jobs.submit({ words, reduces: 1, vocabulary: 20, hasNewOutputs: true });
+    jobs.expectDone();
+    return submission;
+  };
+  if (idleWorkersIn(cluster, runJob(1)).length === 0) return;
+  cluster.run(RECOVERY_MS);
+  expectNoIdleWorker(cluster, runJob(4));
+}

@@ -1,0 +1,81 @@
+/** Crashes the coordinator, and checks that it has kept the work that was finished. */
+
+import { formatSeconds } from '../../kit/format.ts';
+import { COORDINATOR } from '../contract.ts';
+import { ganttChart } from '../feedback/gantt-chart.ts';
+import { attemptsAt, attemptsOf, formatTask, type TaskAttempt } from './attempts.ts';
+import { DURABLE_AFTER_MS } from './limits.ts';
+import { findJob } from './submitted-jobs.ts';
+import type { MapReduceCluster } from './types.ts';
+import { isWorker } from './workers.ts';
+
+/** An attempt that begins this soon after a boot may follow an order from before the crash. */
+const STALE_ORDER_MS = 100;
+/** How long a crash waits for the coordinator to write. One without a disk never does. */
+const WRITE_WAIT_MS = 300;
+/** No disk operation ends this soon after a boot. */
+const BEFORE_FIRST_READ_MS = 0.01;
+
+export class CoordinatorCrashes {
+  readonly #cluster: MapReduceCluster;
+  /** The attempts whose tasks must not run again, each with the crash that it must survive. */
+  readonly #finished: { readonly attempt: TaskAttempt; readonly crashedMs: number }[] = [];
+  /** Attempts that began earlier belong to another incarnation, so their reports may be refused. */
+  #ordersFromMs = 0;
+
+  constructor(cluster: MapReduceCluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Crashes the coordinator, and restarts it after `downMs`. */
+  crash(downMs: number): void {
+    const cluster = this.#cluster;
+    cluster.crash(COORDINATOR);
+    const crashedMs = cluster.nowMs;
+    for (const attempt of attemptsOf(cluster)) {
+      const { fromMs, toMs = crashedMs } = attempt;
+      if (fromMs >= this.#ordersFromMs && toMs < crashedMs - DURABLE_AFTER_MS)
+        this.#finished.push({ attempt, crashedMs });
+    }
+    cluster.run(downMs);
+    cluster.restart(COORDINATOR);
+    this.#ordersFromMs = cluster.nowMs + STALE_ORDER_MS;
+  }
+
+  /** Like {@link crash}, but tears the coordinator's next write. */
+  crashInWrite(downMs: number): void {
+    const cluster = this.#cluster;
+    cluster.onCrash(COORDINATOR, 'torn');
+    cluster.crashAt(COORDINATOR, 'write', 1);
+    cluster.runUntil(() => !cluster.isUp(COORDINATOR), WRITE_WAIT_MS);
+    cluster.disarm(COORDINATOR);
+    this.crash(downMs);
+  }
+
+  /** Like {@link crash}, but what the workers send meanwhile arrives before the disk is read. */
+  crashAndHoldMessages(downMs: number): void {
+    const cluster = this.#cluster;
+    const arrivalMs = cluster.nowMs + downMs + BEFORE_FIRST_READ_MS;
+    cluster.filter(({ from, to }) =>
+      to === COORDINATOR && isWorker(from) ? arrivalMs - cluster.nowMs : undefined,
+    );
+    cluster.note(`messages to ${COORDINATOR} are late, and arrive just after its boot`);
+    this.crash(downMs);
+    cluster.filter(undefined);
+  }
+
+  expectNothingRunAgain(): void {
+    const cluster = this.#cluster;
+    for (const { attempt, crashedMs } of this.#finished) {
+      const again = attemptsAt(cluster, attempt).find(({ fromMs }) => fromMs > crashedMs);
+      if (again === undefined) continue;
+      cluster.fail({
+        kind: 'contract',
+        ruleId: 'run-again',
+        rule: 'What was finished half a second before the coordinator crashed is not run again (handout, The contract)',
+        evidence: `${formatTask(again)} of ${again.job} had been run to the end before ${COORDINATOR} crashed at ${formatSeconds(crashedMs)}, and began again on ${again.worker} at ${formatSeconds(again.fromMs)}`,
+        picture: ganttChart(cluster, findJob(cluster, again.job)?.submittedMs ?? 0),
+      });
+    }
+  }
+}

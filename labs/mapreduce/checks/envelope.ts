@@ -1,0 +1,63 @@
+/** The clusters, faults and jobs that the contract allows. Each part adds faults to the last. */
+
+import type { Envelope, WireMessage } from 'faultlab';
+import { COORDINATOR, FILES, type Job } from '../contract.ts';
+import { LATE_MS, LONGEST_FAULT_MS, SLOW_FSYNC_MS, SLOWDOWN } from './limits.ts';
+import { isWorker, withWorkers } from './workers.ts';
+
+/** One job of the swarm. */
+export type JobInput = {
+  readonly app: Job['app'];
+  readonly maps: number;
+  readonly words: number;
+  readonly reduces: number;
+};
+
+const mayBeLate = ({ from, to, method }: WireMessage) =>
+  to === COORDINATOR ? isWorker(from) : to === FILES && method === 'rename';
+
+export const partBEnvelope: Envelope<JobInput> = {
+  sizes: [withWorkers(3), withWorkers(2), withWorkers(1), withWorkers(4), withWorkers(5)],
+  roles: { m: 'coordinator', f: 'file service', w: 'worker' },
+  faults: {
+    crash: { of: ['w'] },
+    powerFailure: { of: ['w'] },
+    wipe: { of: ['w'] },
+    fullDisk: { of: ['w'] },
+    slowDisk: { of: ['w'], maxMs: SLOW_FSYNC_MS },
+    partition: {},
+    oneWayCut: {},
+    loss: {},
+  },
+  longestFaultMs: LONGEST_FAULT_MS,
+  // The jobs are small, so that one worker can do all of one again within the deadline.
+  inputs: {
+    app: ['count', 'count', 'index'],
+    maps: [1, 2, 3, 4],
+    words: [0, 5, 50, 50, 50],
+    reduces: [1, 1, 2, 3, 5],
+  },
+};
+
+export const partCEnvelope: Envelope<JobInput> = {
+  ...partBEnvelope,
+  faults: {
+    ...partBEnvelope.faults,
+    pause: { of: ['w'] },
+    slowCpu: { of: ['w'], minSpeed: 1 / SLOWDOWN },
+    delay: {
+      maxMs: LATE_MS,
+      only: { text: 'renames and messages from workers to the coordinator', matches: mayBeLate },
+    },
+  },
+};
+
+export const envelope: Envelope<JobInput> = {
+  ...partCEnvelope,
+  faults: {
+    ...partCEnvelope.faults,
+    crash: { of: ['w', 'm'] },
+    powerFailure: { of: ['w', 'm'] },
+    slowDisk: { of: ['w', 'm'], maxMs: SLOW_FSYNC_MS },
+  },
+};

@@ -1,0 +1,105 @@
+/** Judges a job that the coordinator calls done: its output files, and who computed them. */
+
+import { lastCalls } from '../../kit/calls.ts';
+import { formatSeconds } from '../../kit/format.ts';
+import { FILES, type Run } from '../contract.ts';
+import { attemptsAt, formatTask, type TaskAttempt } from './attempts.ts';
+import { differenceOf } from './output-difference.ts';
+import { pairsFor, type SubmittedJob } from './submitted-jobs.ts';
+import type { MapReduceCluster, RunState } from './types.ts';
+
+export const OUTPUT_RULE =
+  'The outputs of a job are those of a sequential run (contract, CoordinatorLike.run)';
+
+const isOk = (reply: unknown) =>
+  typeof reply === 'object' && reply !== null && 'ok' in reply && reply.ok;
+
+/** Takes the outputs away, and compares each with that of a sequential run. */
+export function takeOutputs(cluster: MapReduceCluster, submission: SubmittedJob): void {
+  const { job, expected } = submission;
+  for (const [task, output] of job.outputs.entries()) {
+    const text = cluster.invoke(FILES, 'take', output) ?? undefined;
+    const difference = differenceOf(expected[task] ?? '', text);
+    if (difference === undefined) continue;
+    const { origin, lookAt } = originOfOutput(cluster, submission, task);
+    cluster.fail({
+      kind: 'safety',
+      ruleId: 'output',
+      rule: OUTPUT_RULE,
+      evidence: `${job.id} was said to be done at ${formatSeconds(cluster.nowMs)}; ${output}, of reduce ${task}, ${difference.description}; ${origin}`,
+      ...(lookAt === undefined ? {} : { lookAt }),
+      picture: lastCalls(cluster, {
+        title: 'that rename, remove or fail to write a file',
+        pick: ({ to, method, reply }) => to === FILES && !(method === 'write' && isOk(reply?.body)),
+      }),
+    });
+  }
+}
+
+interface Origin {
+  readonly origin: string;
+  readonly hasWrongInput?: true;
+  /** A question about the first step that may have gone wrong. */
+  readonly lookAt?: string;
+}
+
+/** Says whether a wrong output was already wrong when a function returned it. */
+export function originOfOutput(run: RunState, submission: SubmittedJob, task: number): Origin {
+  const { job } = submission;
+  const attempts = attemptsAt(run, { job: job.id, phase: 'reduce', task });
+  if (attempts.length === 0) return { origin: 'that task never ran' };
+  const maps = job.inputs.flatMap((_, map) =>
+    attemptsAt(run, { job: job.id, phase: 'map', task: map }),
+  );
+  const wrong = [...maps, ...attempts].find(({ isRight }) => isRight === false);
+  if (wrong !== undefined)
+    return {
+      origin: describeWrongInput(wrong, submission),
+      hasWrongInput: true,
+      lookAt: WRONG_INPUT_QUESTIONS[wrong.phase],
+    };
+  const runs = attempts.map(({ worker, fromMs }) => `${worker} from ${formatSeconds(fromMs)}`);
+  return {
+    origin: `it ran on ${runs.join(', ')}, and no function returned a wrong result`,
+    lookAt:
+      'who wrote, renamed or removed the file with this text, and what did the file service reply?',
+  };
+}
+
+const WRONG_INPUT_QUESTIONS = {
+  map: 'which text did this map task get, and what was the reply to its read?',
+  reduce: 'from which attempts did this task get its pairs, and what if a fetch fails?',
+};
+
+function describeWrongInput(attempt: TaskAttempt, submission: SubmittedJob): string {
+  const { phase, task, worker, size, fromMs } = attempt;
+  const [unit, expectedSize] =
+    phase === 'map'
+      ? ['words', submission.texts[task]?.match(/\S+/g)?.length ?? 0]
+      : ['pairs', pairsFor(submission, task).length];
+  const input =
+    size === expectedSize ? `the wrong ${unit}` : `${size} ${unit} instead of ${expectedSize}`;
+  return `at ${formatSeconds(fromMs)} ${worker} gave ${input} to ${formatTask(attempt)}`;
+}
+
+/** For each task, a function on some worker must have returned the right result. */
+export function expectComputedByWorkers(cluster: MapReduceCluster, submission: SubmittedJob): void {
+  const { job, digests } = submission;
+  const tasks = (['map', 'reduce'] as const).flatMap((phase) =>
+    digests[phase].map((_, task): Run => ({ job: job.id, phase, task })),
+  );
+  const left = tasks.filter((task) => !attemptsAt(cluster, task).some(({ isRight }) => isRight));
+  if (left.length === 0) return;
+  const wrong = left
+    .flatMap((task) => attemptsAt(cluster, task))
+    .find(({ isRight }) => isRight === false);
+  const detail =
+    wrong === undefined ? '' : ` on its input: ${describeWrongInput(wrong, submission)}`;
+  cluster.fail({
+    kind: 'contract',
+    ruleId: 'not-run',
+    rule: 'Workers make the outputs, with the functions of the job (contract, Functions)',
+    evidence: `${job.id} was said to be done, and no worker has run ${left.map(formatTask).join(', ')} to the end${detail}`,
+    lookAt: 'which code calls the functions that each worker gets, and with what?',
+  });
+}

@@ -1,0 +1,101 @@
+/**
+ * Lets a rename arrive after its job is done. That does harm only if another draft became the
+ * output meanwhile, so each case adds something that tempts a solution to choose again.
+ */
+
+import { cutBetween } from '../../kit/faults.ts';
+import { formatSeconds } from '../../kit/format.ts';
+import { without } from '../../kit/nodes.ts';
+import { COORDINATOR } from '../contract.ts';
+import { jobClient } from './job-client.ts';
+import { LATE_MS } from './limits.ts';
+import { defaultInputs } from './submitted-jobs.ts';
+import { isFileRequest, runUntilStep, type TaskStep } from './task-steps.ts';
+import type { MapReduceCluster } from './types.ts';
+
+/** A worker that is cut off for this long has given its attempt up. */
+const FAILURE_MS = 3000;
+
+export interface LateRenames {
+  /**
+   * The words of each of the four inputs. From 250 on, the reduce task gets a backup attempt.
+   * @default 50
+   */
+  readonly words?: number;
+  /** For how long renames are lost, from the first one on. @default 0 */
+  readonly lostForMs?: number;
+  /** For how long renames are late after that. */
+  readonly lateForMs: number;
+  /** Also hits the renames of other drafts than the first. */
+  readonly hitsAllDrafts?: boolean;
+  /** A worker is paused at this step until the first rename has left. Then its attempt fails. */
+  readonly failsAt?: TaskStep;
+  /** Called when the first rename has left. */
+  readonly meanwhile?: (cluster: MapReduceCluster) => void;
+}
+
+export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenames): void {
+  const { words, lostForMs = 0, lateForMs, hitsAllDrafts = false, failsAt, meanwhile } = renames;
+  const jobs = jobClient(cluster);
+  let first: { readonly draft: string; readonly atMs: number } | undefined;
+  let lastArrivalMs = 0;
+  cluster.filter((message) => {
+    if (!isFileRequest(message, 'rename')) return undefined;
+    const { from: draft } = message.args;
+    if (first === undefined) {
+      first = { draft, atMs: cluster.nowMs };
+      const loss = lostForMs === 0 ? '' : `are lost for ${formatSeconds(lostForMs)}, and then `;
+      cluster.note(`renames ${hitsAllDrafts ? '' : `of ${draft} `}${loss}take ${LATE_MS / 1000} s`);
+    }
+    const sinceMs = cluster.nowMs - first.atMs;
+    if (sinceMs >= lostForMs + lateForMs || !(hitsAllDrafts || draft === first.draft))
+      return undefined;
+    if (sinceMs < lostForMs) return 'drop';
+    lastArrivalMs = cluster.nowMs + LATE_MS;
+    return LATE_MS;
+  });
+  jobs.submit({ words: defaultInputs(4, words), reduces: 1 });
+  const zombie = failsAt && runUntilStep(cluster, failsAt);
+  if (zombie !== undefined) cluster.pause(zombie);
+  runUntilStep(cluster, 'rename');
+  if (zombie !== undefined) {
+    cutBetween(cluster, [zombie], without(cluster.nodes, zombie, COORDINATOR));
+    cluster.resume(zombie);
+    cluster.after(FAILURE_MS, () => cluster.heal());
+  }
+  meanwhile?.(cluster);
+  cluster.runUntil(() => jobs.current === undefined, lostForMs + lateForMs);
+  cluster.filter(undefined);
+  cluster.note('renames are on time again');
+  jobs.expectDone();
+  cluster.run(Math.max(0, lastArrivalMs - cluster.nowMs) + 100);
+}
+
+/**
+ * Lets a copy of a rename arrive while the next job's draft is half written. That does harm if both
+ * jobs give their drafts the same name.
+ */
+export function renameIntoNextJob(cluster: MapReduceCluster): void {
+  const jobs = jobClient(cluster);
+  const spec = { words: defaultInputs(2), reduces: 1 };
+  let arrivalMs: number | undefined;
+  cluster.filter((message) => {
+    if (!isFileRequest(message, 'rename') || arrivalMs !== undefined) return undefined;
+    arrivalMs = cluster.nowMs + LATE_MS;
+    cluster.note(`a request to rename ${message.args.from} takes ${LATE_MS / 1000} s`);
+    return LATE_MS;
+  });
+  jobs.submit(spec);
+  jobs.expectDone();
+  const untilArrivalMs = () => Math.max(0, (arrivalMs ?? 0) - cluster.nowMs);
+  cluster.run(Math.max(0, untilArrivalMs() - 1200));
+  cluster.filter((message) =>
+    isFileRequest(message, 'write') && message.args.at > 0 ? 'drop' : undefined,
+  );
+  cluster.note('writes are lost, except for the first piece of a file');
+  jobs.submit(spec);
+  cluster.run(untilArrivalMs() + 100);
+  cluster.filter(undefined);
+  cluster.note('no more writes are lost');
+  jobs.expectDone();
+}

@@ -1,0 +1,54 @@
+/** The numbers of the contract, and the deadlines for a job that follow from them. */
+import type { SubmittedJob } from './submitted-jobs.ts';
+
+/** How long a job may take once the last fault is over. */
+export const RECOVERY_MS = 15_000;
+export const FIRST_TASK_MS = 500;
+export const IDLE_REQUESTS_PER_S_MAX = 30;
+/** Enough for the map output of two jobs of B6, in any format. */
+export const DISK_BYTES_MAX = 16 * 1024;
+export const SLOWDOWN = 40;
+export const SLOW_JOB_MS = 3000;
+/** How many extra attempts a job may take without faults. */
+export const EXTRA_ATTEMPTS_MAX = 3;
+/** A task that finished this long before the coordinator crashed must not run again. */
+export const DURABLE_AFTER_MS = 500;
+/** The delay of the latest message. */
+export const LATE_MS = 5000;
+export const LONGEST_FAULT_MS = 20_000;
+export const SLOW_FSYNC_MS = 15;
+
+export interface Deadline {
+  readonly ruleId: string;
+  /** Completes the sentence "A job is done …". */
+  readonly text: string;
+  readonly withinMs: number;
+}
+
+export const AFTER_FAULTS: Deadline = {
+  ruleId: 'not-done',
+  text: `within ${RECOVERY_MS / 1000} s once nothing fails any more`,
+  withinMs: RECOVERY_MS,
+};
+
+export const WITH_STRAGGLER: Deadline = {
+  ruleId: 'straggler',
+  text: `within ${SLOW_JOB_MS / 1000} s when one of four workers is ${SLOWDOWN} times slower`,
+  withinMs: SLOW_JOB_MS,
+};
+
+/** 1.5 times what the work takes if so many workers share it evenly, and a second. */
+export const withoutFaults = (
+  { workMs }: Pick<SubmittedJob, 'workMs'>,
+  workers: number,
+): Deadline => ({
+  ruleId: 'slow-job',
+  text: 'on a calm cluster, within 1.5 times what its work takes, and 1 s',
+  withinMs: 1000 + 1.5 * Math.ceil(workMs / workers),
+});
+
+/** Allows for what the scenario does not want to judge. */
+export const extended = (deadline: Deadline, byMs: number): Deadline => ({
+  ...deadline,
+  withinMs: deadline.withinMs + byMs,
+});

@@ -1,0 +1,91 @@
+/**
+ * Checks that pairs travel from worker to worker, and by no other way. The messages are the
+ * student's design, so one check looks for the words in them, and the other, which no encoding
+ * evades, follows who has heard from whom.
+ */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import { COORDINATOR, FILES } from '../contract.ts';
+import { findJob, submittedJobsOf } from './submitted-jobs.ts';
+import type { MapReduceContract } from './types.ts';
+import { isWorker } from './workers.ts';
+
+/** A message with so many different words of the inputs carries pairs, and not a remark. */
+const WORDS_IN_PAIRS_MIN = 8;
+
+export function failMapOutput(context: Pick<InvariantContext, 'fail'>, evidence: string): never {
+  return context.fail({
+    kind: 'contract',
+    ruleId: 'map-output',
+    rule: 'The pairs of a map task stay on its worker, where other workers fetch them (handout, The contract)',
+    evidence,
+    lookAt: 'which nodes need the pairs of a map task, and where do they get them?',
+  });
+}
+
+/** Before its first reduce task, a worker has no text to send to any node but a worker. */
+export function pairsAreNotHandedIn(): Invariant<MapReduceContract> {
+  const [mappers, reducers] = [new Set<NodeId>(), new Set<NodeId>()];
+  let words: ReadonlySet<string> | undefined;
+  return {
+    name: 'pairs are not handed in',
+    onEmit(node, name, value, context) {
+      if (name === 'ends') (value.phase === 'map' ? mappers : reducers).add(node);
+      if (name !== 'holds' || !isWorker(value.by) || reducers.has(value.by)) return;
+      failMapOutput(
+        context,
+        `${value.by}, which has run no reduce task, wrote ${value.text.length} characters to ${value.name} on ${FILES} at ${formatSeconds(context.nowMs)}`,
+      );
+    },
+    onSend({ from, to, method, body }, context) {
+      if (to !== COORDINATOR || !mappers.has(from) || reducers.has(from)) return;
+      words ??= new Set(submittedJobsOf(context).flatMap(({ texts }) => wordsIn(texts)));
+      const sent = new Set(wordsIn(body).filter((word) => words?.has(word)));
+      if (sent.size < WORDS_IN_PAIRS_MIN) return;
+      failMapOutput(
+        context,
+        `${from}, which has run no reduce task, sent ${sent.size} different words of the inputs to ${COORDINATOR} at ${formatSeconds(context.nowMs)}, in "${method}"`,
+      );
+    },
+  };
+}
+
+/** The random names in a value. JSON's escapes are dropped, as their letters would join a name. */
+const wordsIn = (value: unknown): string[] =>
+  (JSON.stringify(value) ?? '').replaceAll(/\\[nrt]/g, ' ').match(/[a-z]+\d+/g) ?? [];
+
+/** A right result of a reduce task needs a chain of messages from each map task's worker. */
+export function pairsComeFromWorkers(): Invariant<MapReduceContract> {
+  /** One bit for each map task of the run. */
+  const bits = new Map<string, bigint>();
+  const bitOf = (job: string, map: number) => {
+    const bit = bits.get(`${job} ${map}`) ?? 1n << BigInt(bits.size);
+    bits.set(`${job} ${map}`, bit);
+    return bit;
+  };
+  /** The map tasks whose pairs can have reached each worker. */
+  const reached = new Map<NodeId, bigint>();
+  const reachedAt = (worker: NodeId) => reached.get(worker) ?? 0n;
+  return {
+    name: 'pairs come from workers',
+    onDeliver({ from, to }) {
+      if (isWorker(from) && isWorker(to)) reached.set(to, reachedAt(to) | reachedAt(from));
+    },
+    onEmit(worker, name, value, context) {
+      if (name !== 'ends' || !isWorker(worker)) return;
+      const { job, phase, task, digest } = value;
+      if (phase === 'map') return void reached.set(worker, reachedAt(worker) | bitOf(job, task));
+      const submission = findJob(context, job);
+      if (submission?.digests.reduce[task] !== digest) return;
+      const map = submission.pairs.findIndex(
+        (parts, each) => parts[task]?.length && (reachedAt(worker) & bitOf(job, each)) === 0n,
+      );
+      if (map === -1) return;
+      failMapOutput(
+        context,
+        `reduce ${task} of ${job} ended on ${worker} at ${formatSeconds(context.nowMs)} with the pairs of map ${map}, but ${worker} had not run that task, and had got no message from a worker that had its pairs`,
+      );
+    },
+  };
+}

@@ -1,0 +1,11 @@
+/** Tells the workers from the other nodes. */
+import type { NodeId } from 'faultlab';
+import { COORDINATOR, FILES } from '../contract.ts';
+
+export const isWorker = (node: NodeId): boolean => node !== COORDINATOR && node !== FILES;
+
+export const workersOf = ({ nodes }: { readonly nodes: readonly NodeId[] }): NodeId[] =>
+  nodes.filter(isWorker);
+
+/** The nodes of a cluster with so many workers. */
+export const withWorkers = (w: number) => ({ m: 1, f: 1, w });

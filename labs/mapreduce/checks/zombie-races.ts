@@ -1,0 +1,55 @@
+/**
+ * Pauses a worker at one step of a task, and resumes it just when others take a given step. Renames
+ * are late meanwhile, so that the zombie can reach a draft before it becomes an output.
+ */
+
+import { jobClient } from './job-client.ts';
+import { LATE_MS } from './limits.ts';
+import { defaultInputs } from './submitted-jobs.ts';
+import { isFileRequest, runUntilStep, TASK_STEPS, type TaskStep } from './task-steps.ts';
+import type { MapReduceCluster } from './types.ts';
+import { isWorker } from './workers.ts';
+
+export interface ZombieRace {
+  readonly pauseAt: TaskStep;
+  readonly resumeAt: TaskStep;
+  readonly resumesInNextJob: boolean;
+}
+
+const PAUSE_STEPS = TASK_STEPS.filter((step) => step !== 'rename');
+const RESUME_STEPS = ['map begins', 'reduce begins', 'write', 'rename'] as const;
+/** A zombie has done its harm within this time. */
+const RACE_MS = 1500;
+
+export const ZOMBIE_RACES: readonly ZombieRace[] = [false, true].flatMap((resumesInNextJob) =>
+  PAUSE_STEPS.flatMap((pauseAt) =>
+    RESUME_STEPS.map((resumeAt) => ({ pauseAt, resumeAt, resumesInNextJob })),
+  ),
+);
+
+export function runZombieRace(
+  cluster: MapReduceCluster,
+  { pauseAt, resumeAt, resumesInNextJob }: ZombieRace,
+  afterPause: () => void = () => {},
+): void {
+  const jobs = jobClient(cluster);
+  jobs.submit({ words: defaultInputs(3), reduces: 1 });
+  const node = runUntilStep(cluster, pauseAt);
+  // In some solutions the coordinator writes the outputs, and it is never paused.
+  const zombie = node !== undefined && isWorker(node) ? node : cluster.ids.w1;
+  cluster.pause(zombie);
+  afterPause();
+  if (resumesInNextJob) {
+    jobs.expectDone();
+    jobs.submit({ words: defaultInputs(cluster.draw.int(2, 3)), reduces: 1 });
+  }
+  cluster.filter((message) => (isFileRequest(message, 'rename') ? LATE_MS : undefined));
+  cluster.note(`renames take ${LATE_MS / 1000} s`);
+  runUntilStep(cluster, resumeAt);
+  cluster.resume(zombie);
+  cluster.run(RACE_MS);
+  cluster.filter(undefined);
+  cluster.note('renames are on time again');
+  jobs.expectDone();
+  cluster.run(LATE_MS); // Give late outputs time to appear; `atomicOutputs` catches them.
+}

@@ -1,0 +1,132 @@
+/** Part B, continued: faults at the worst moment, for the longest time, and again and again. */
+
+import type { Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { restartAll } from '../../kit/faults.ts';
+import { formatSeconds } from '../../kit/format.ts';
+import { without } from '../../kit/nodes.ts';
+import { attemptsOf, endedTasks, hasEnded } from '../checks/attempts.ts';
+import { jobClient } from '../checks/job-client.ts';
+import { AFTER_FAULTS, extended, RECOVERY_MS } from '../checks/limits.ts';
+import { OUTAGES, runWithOutage } from '../checks/outages.ts';
+import { SCRIPTED, SWARM_SEEDS } from '../checks/seeds.ts';
+import { failMapOutput } from '../checks/shuffle.ts';
+import { defaultInputs } from '../checks/submitted-jobs.ts';
+import { runUntilStep } from '../checks/task-steps.ts';
+import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
+import { withWorkers, workersOf } from '../checks/workers.ts';
+import { swarmOf } from './h-swarm.ts';
+
+/** More often than any limit on attempts that systems have. */
+const CRASHES_IN_A_ROW = 12;
+const REPEATED_CRASHES = (['crash', 'wipe'] as const).flatMap((fault) =>
+  (['map begins', 'map ends', 'reduce begins', 'reduce ends'] as const).map((at) => ({
+    fault,
+    at,
+  })),
+);
+
+/** A reduce task takes as long as a map task, so that each lease up to 3 s ends in one of them. */
+const LOSSES_DURING_REDUCE = [200, 400, 850].flatMap((words) =>
+  [true, false].map((comesBack) => ({ words, comesBack })),
+);
+
+/** Every disk is lost, and with it all pairs. A reduce task can only follow new map tasks. */
+function loseAllDisks(cluster: MapReduceCluster): void {
+  const jobs = jobClient(cluster);
+  const workers = workersOf(cluster);
+  const { job } = jobs.submit({ words: defaultInputs(12), reduces: 2 });
+  // The job has more map tasks than workers, so that some are done and others are not.
+  const endedMaps = cluster.draw.pick([6, 12]);
+  cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size >= endedMaps, RECOVERY_MS);
+  cluster.run(cluster.draw.int(5, 100));
+  const lostMs = cluster.nowMs;
+  for (const worker of workers) cluster.wipe(worker);
+  cluster.run(100);
+  restartAll(cluster, workers);
+  jobs.expectDone();
+  const later = attemptsOf(cluster).filter((run) => run.fromMs > lostMs && hasEnded(run));
+  const skipped = [...job.inputs.keys()].filter(
+    (map) => !later.some(({ phase, task }) => phase === 'map' && task === map),
+  );
+  if (skipped.length === 0) return;
+  failMapOutput(
+    cluster,
+    `all workers lost their disks at ${formatSeconds(lostMs)}, before any reduce task had ended, but ${job.id} was done without running map ${skipped.join(', ')} again`,
+  );
+}
+
+export const worstMoments: readonly Scenario<MapReduceContract>[] = [
+  {
+    id: 'B8',
+    title: 'a task is done however often its workers crash',
+    points: 2,
+    nodes: withWorkers(1),
+    sizes: [1, 2, 3].map(withWorkers),
+    seeds: seedsFor(REPEATED_CRASHES, 3),
+    lookAt: 'a worker is back before anybody has missed it: who notices that its task is gone?',
+    run(cluster) {
+      const { fault, at } = caseOf(cluster, REPEATED_CRASHES);
+      const jobs = jobClient(cluster);
+      jobs.submit({ words: defaultInputs(1), reduces: 1 });
+      for (let i = 0; i < CRASHES_IN_A_ROW; i++) {
+        const worker = runUntilStep(cluster, at);
+        if (worker === undefined) break;
+        // A map task has been reported by then, and a reduce task is writing or has reported.
+        if (at.endsWith('ends')) cluster.run(cluster.draw.int(0, 8));
+        const hit = fault === 'wipe' ? workersOf(cluster) : [worker];
+        for (const each of hit) cluster[fault](each);
+        restartAll(cluster, hit);
+      }
+      jobs.expectDone();
+    },
+  },
+  {
+    id: 'B9',
+    title: 'a job continues after a long cut or a full disk, at whichever step of a task',
+    points: 2,
+    nodes: withWorkers(2),
+    seeds: seedsFor(OUTAGES),
+    lookAt: 'which call or write failed, and what did your code do when it gave up?',
+    run: (cluster) => runWithOutage(cluster, caseOf(cluster, OUTAGES)),
+  },
+  {
+    id: 'B10',
+    title: 'a job ends when its last reduce task ends while lost map tasks run again',
+    points: 1,
+    nodes: withWorkers(4),
+    seeds: seedsFor(LOSSES_DURING_REDUCE, 2),
+    lookAt: 'a reduce task is reported while map tasks are open again: what becomes of the report?',
+    run(cluster) {
+      const { words, comesBack } = caseOf(cluster, LOSSES_DURING_REDUCE);
+      const jobs = jobClient(cluster);
+      const { workMs } = jobs.submit({ words: defaultInputs(4, words), reduces: 1 });
+      const reducer = runUntilStep(cluster, 'reduce begins') ?? cluster.ids.w1;
+      const holder = attemptsOf(cluster).find(({ worker }) => worker !== reducer)?.worker;
+      const victim = holder ?? cluster.draw.pick(without(workersOf(cluster), reducer));
+      cluster.wipe(victim);
+      if (comesBack) cluster.restart(victim);
+      jobs.expectDone(extended(AFTER_FAULTS, workMs));
+      // The map tasks that nobody needs any more end during the next job.
+      jobs.submit({ words: defaultInputs(2, words), reduces: 2, hasNewOutputs: true });
+      jobs.expectDone(extended(AFTER_FAULTS, workMs));
+    },
+  },
+  {
+    id: 'B11',
+    title: 'when all disks are lost, all map tasks run again',
+    points: 1,
+    nodes: withWorkers(3),
+    seeds: SCRIPTED,
+    lookAt: 'how many lost map tasks does one failed reduce task bring back?',
+    run: loseAllDisks,
+  },
+  {
+    id: 'B12',
+    title: 'jobs survive any mix of the faults of this part, on one to five workers',
+    points: 2,
+    seeds: SWARM_SEEDS,
+    lookAt: 'which step of a task did the first fault hit, and who takes it up again?',
+    ...swarmOf('B'),
+  },
+];

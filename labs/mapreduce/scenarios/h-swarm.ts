@@ -1,0 +1,95 @@
+/** The swarm of each part, for `lab test` and for `lab hunt`. */
+
+import {
+  type Draw,
+  type Hunt,
+  type NodeId,
+  type NodeIds,
+  type SwarmOptions,
+  swarm,
+} from 'faultlab';
+import { AIMED_FAULTS, type AimedPlanOptions, drawAimedPlan } from '../checks/aimed-plan.ts';
+import { attemptsOf, hasEnded } from '../checks/attempts.ts';
+import { clauses } from '../checks/clauses.ts';
+import { envelope, type JobInput, partBEnvelope, partCEnvelope } from '../checks/envelope.ts';
+import { PART_B_HUNT } from '../checks/invariants.ts';
+import { jobClient } from '../checks/job-client.ts';
+import { defaultInputs } from '../checks/submitted-jobs.ts';
+import type { MapReduceContract } from '../checks/types.ts';
+import { isWorker, workersOf } from '../checks/workers.ts';
+import { COORDINATOR } from '../contract.ts';
+
+const ENVELOPES = { B: partBEnvelope, C: partCEnvelope, D: envelope };
+const START_MS = 100;
+/** The share of the runs whose faults wait for steps of tasks. */
+const AIMED_SHARE = 0.7;
+
+export function swarmOf(part: keyof typeof ENVELOPES) {
+  const options: SwarmOptions<MapReduceContract, JobInput> = {
+    envelope: ENVELOPES[part],
+    clauses,
+    scale: {
+      startMs: [START_MS],
+      busyMs: [400, 1200, 3000],
+      operations: [2, 4],
+      faults: [2, 4, 8],
+    },
+    operate(cluster, { app, maps, words, reduces }) {
+      // Part B allows late outputs, which would be in the way of a job with the same names.
+      const hasNewOutputs = part === 'B';
+      jobClient(cluster).enqueue({
+        app,
+        words: defaultInputs(maps, words),
+        reduces,
+        hasNewOutputs,
+      });
+      return COORDINATOR;
+    },
+    targets: (cluster) =>
+      attemptsOf(cluster)
+        .filter((attempt) => attempt.phase === 'map' && hasEnded(attempt))
+        .slice(-3)
+        .map(({ worker }) => worker),
+    groups: (cluster) => [workersOf(cluster)],
+  };
+  const random = swarm(options);
+  const aimed = aimedSwarm(options, AIMED_FAULTS[part]);
+  const plan = (draw: Draw, ids: NodeIds, seed: number) =>
+    (draw.chance(AIMED_SHARE) ? aimed : random).plan(draw, ids, seed);
+  return { ...random, plan };
+}
+
+function aimedSwarm(
+  options: SwarmOptions<MapReduceContract, JobInput>,
+  faults: AimedPlanOptions['faults'],
+) {
+  const plan = (draw: Draw, ids: NodeIds) => {
+    const workers = Object.values<NodeId>(ids).filter(isWorker);
+    return drawAimedPlan(draw, { envelope: options.envelope, faults, workers, atMs: START_MS });
+  };
+  return swarm({ ...options, plan });
+}
+
+export const hunts: readonly Hunt<MapReduceContract>[] = [
+  {
+    id: PART_B_HUNT,
+    title: 'jobs survive any mix of crashes, lost and full disks, cuts and loss',
+    needs: ['B'],
+    lookAt: 'which step of a task did the first fault hit, and who takes it up again?',
+    ...swarmOf('B'),
+  },
+  {
+    id: 'H2',
+    title: 'jobs also survive pauses, slow workers and late messages',
+    needs: ['C'],
+    lookAt: 'which message is about an attempt or a job that is over?',
+    ...swarmOf('C'),
+  },
+  {
+    id: 'H3',
+    title: 'jobs also survive crashes of the coordinator',
+    needs: ['D'],
+    lookAt: 'what had the coordinator done that its disk did not say?',
+    ...swarmOf('D'),
+  },
+];
