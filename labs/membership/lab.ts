@@ -1,14 +1,17 @@
 /** Membership: the definition of the lab. */
 import { defineLab } from 'faultlab';
 import { recordCalls } from '../kit/calls.ts';
+import { clauses } from './checks/clauses.ts';
 import { detectorChecker } from './checks/detector.ts';
-import { groupChecker } from './checks/group.ts';
+import { envelope } from './checks/envelope.ts';
+import { groupOf, observeCrashes } from './checks/group.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
 import { detector } from './scenarios/a-detector.ts';
 import { swim } from './scenarios/b-swim.ts';
 import { joinAndLeave } from './scenarios/c-join-and-leave.ts';
+import { hunts } from './scenarios/h-hunts.ts';
 
 const member = ['start', 'leave', 'inspect'];
 
@@ -20,18 +23,22 @@ export default defineLab({
   entry: 'member.ts',
   program: 'main.ts',
   given: ['contract.ts', 'main.ts'],
+  sealed: ['main.ts'],
   methods: { h: ['beat'], w: ['suspicions'], n: member, j: member },
   // Newcomers (`j`) have the initial members (`n`) as peers, but are nobody's peers themselves.
   peers: { h: ['w'], w: ['h'], n: ['n'], j: ['n'] },
   randomize: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
   hours: '10–16',
+  clauses,
+  envelope,
+  hunts,
   outputFormatters,
   explain,
   // The checkers are created before the first boot, so that they see every output.
-  prepare: (cluster) =>
-    void ('w1' in cluster.ids ? detectorChecker(cluster) : groupChecker(cluster)),
+  prepare: (cluster) => void ('w1' in cluster.ids ? detectorChecker(cluster) : groupOf(cluster)),
   diagnose,
-  invariants: ({ id }) => (id.startsWith('A') ? [] : [recordCalls()]),
+  invariants: ({ nodes }) =>
+    typeof nodes === 'object' && 'w' in nodes ? [] : [observeCrashes(), recordCalls()],
   parts: [
     { id: 'A', title: 'A failure detector', scenarios: detector },
     { id: 'B', title: 'Membership by gossip', scenarios: swim },

@@ -31,7 +31,7 @@ export default defineMutants([
     replace: 'if (arrivals === undefined || arrivals.intervalsMs.length < 2) return 0;',
   }),
   detector('pause-becomes-usual', {
-    bug: 'A long pause enters the history at its full length, so the next one has to be even longer (akka#25259).',
+    bug: 'A long pause enters the history at its full length, so the next one has to be even longer.',
     killedBy: 'A5',
     common: true,
     find: 'Math.min(silentMs, CAP_FACTOR * meanMs(arrivals))',
@@ -99,6 +99,35 @@ export default defineMutants([
       },
     ],
   },
+  detector('mean-of-nothing', {
+    bug: 'The mean of an empty history is 0 divided by 0.',
+    killedBy: 'A1',
+    find: 'intervalsMs: [FIRST_MS]',
+    replace: 'intervalsMs: []',
+  }),
+  detector('certainty-is-zero', {
+    bug: 'The chance of so late a heartbeat is rounded to 0, and the guard against its logarithm returns 0.',
+    killedBy: 'A1',
+    find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
+    replace: `const arrived = 1 - Math.exp((arrivals.heardMs - performance.now()) / meanMs(arrivals));
+    return arrived < 1 ? -Math.log10(1 - arrived) : 0;`,
+  }),
+  detector('asking-smooths', {
+    bug: 'The suspicion is smoothed over the calls that ask for it, so it depends on their number.',
+    killedBy: 'A1',
+    find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
+    replace: `const phi = ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;
+    const before = Math.min(phi, Reflect.get(arrivals, 'phi') ?? 0);
+    Reflect.set(arrivals, 'phi', (before + phi) / 2);
+    return (before + phi) / 2;`,
+  }),
+  detector('first-interval-is-trusted', {
+    bug: 'The first measured interval replaces the assumed one, even if it is that to a duplicate.',
+    killedBy: 'A9',
+    find: 'if (arrivals.intervalsMs.length > WINDOW)',
+    replace:
+      'if (arrivals.intervalsMs.length > (arrivals.intervalsMs[0] === FIRST_MS ? 1 : WINDOW))',
+  }),
   // ── Who is there ────────────────────────────────────────────────────────────────────────────
   member('no-probes-through-others', {
     bug: 'A member that does not answer a ping is suspected at once (daos#10435).',
@@ -254,6 +283,67 @@ export default defineMutants([
     replace:
       "else for (const each of this.#members.in('alive', 'suspect')) void this.#probe(each);",
   }),
+  member('view-without-a-name', {
+    bug: 'A report calls its subject `member`, and not `of`.',
+    killedBy: 'B1',
+    find: "node.emit('view', { of, state });",
+    replace: "node.emit('view', { member: of, state });",
+  }),
+  member('the-dead-have-left', {
+    bug: 'A death is reported as `left`, as the member is gone either way.',
+    killedBy: 'B1',
+    find: "node.emit('view', { of, state });",
+    replace: "node.emit('view', { of, state: state === 'dead' ? 'left' : state });",
+  }),
+  member('deaths-need-a-majority', {
+    bug: 'A member that reaches only a minority declares nobody dead.',
+    killedBy: 'B6',
+    find: 'if (this.#members.hasLeft) return;',
+    replace: "if (2 * this.#members.in('alive').length < this.#node.peers.length) return;",
+  }),
+  member('pings-all-the-dead', {
+    bug: 'All dead members are pinged in each period.',
+    killedBy: 'B8',
+    find: 'if (suspects.length > 0)',
+    replace: 'for (const each of dead) void this.#ping(each);\n      if (suspects.length > 0)',
+  }),
+  member('no-helper-no-suspicion', {
+    bug: 'A member is suspected when a helper says that it is silent, so never in a group of two.',
+    killedBy: 'B11',
+    find: 'if (answers.includes(true)) return;',
+    replace: 'if (answers.includes(true) || answers.length === 0) return;',
+  }),
+  memberList('incarnations-as-text', {
+    bug: 'Incarnations are compared as strings, so 10 is older than 9.',
+    killedBy: 'B11',
+    find: 'return update.incarnation > known.incarnation;',
+    replace: 'return String(update.incarnation) > String(known.incarnation);',
+  }),
+  member('helpers-drawn-twice', {
+    bug: 'Each helper is drawn on its own, so the same member may be asked two or three times.',
+    killedBy: 'B12',
+    find: 'shuffled(others).slice(0, HELPERS);',
+    replace: 'others.slice(0, HELPERS).map(() => oneOf(others));',
+  }),
+  member('dead-helpers', {
+    bug: 'Members that are known to be dead are asked to help, too.',
+    killedBy: 'B12',
+    find: "this.#members.in('alive').filter(",
+    replace: "this.#members.in('alive', 'dead').filter(",
+  }),
+  member('the-dead-are-given-up', {
+    bug: 'Dead members are pinged for two minutes only, so a longer cut never heals.',
+    killedBy: 'B13',
+    find: 'period % PING_DEAD_EVERY === 0 && dead.length > 0',
+    replace: 'period % PING_DEAD_EVERY === 0 && dead.length > 0 && period < 300',
+  }),
+  member('stops-when-alone', {
+    bug: 'The protocol ends when a member has nobody left to probe.',
+    killedBy: 'B14',
+    find: "const suspects = this.#members.in('suspect');",
+    replace:
+      "const suspects = this.#members.in('suspect');\n      if (this.#members.in('alive', 'suspect').length === 0) return;",
+  }),
   // ── Coming and going ────────────────────────────────────────────────────────────────────────
   member('newcomers-are-not-watched', {
     bug: 'Only the members of `peers` are pinged, so nobody pings newcomers.',
@@ -273,8 +363,8 @@ export default defineMutants([
   member('leaves-when-all-know', {
     bug: 'leave waits for an answer of every member, even of one that has crashed.',
     killedBy: 'C2',
-    find: 'if (await this.#ping(member)) told++;\n      if (told === HELPERS) return;',
-    replace: 'while (!(await this.#ping(member))) told++;',
+    find: 'round < LEAVE_ROUNDS && untold.size > mayRemain',
+    replace: 'untold.size > 0',
   }),
   memberList('suspicion-beats-leaving', {
     bug: 'A member that has left does not answer, and that suspicion wins against the news that it left.',
@@ -328,6 +418,65 @@ export default defineMutants([
     common: true,
     find: 'Math.max(ACK_MS, 1.5 * this.#slowestMs)',
     replace: 'ACK_MS',
+  }),
+  member('newcomer-dead-first', {
+    bug: 'A member that is not yet known is entered as dead, and then revived.',
+    killedBy: 'C1',
+    find: 'const { of, state } = update;',
+    replace:
+      "const { of, state } = update;\n      if (before === undefined) node.emit('view', { of, state: 'dead' });",
+  }),
+  member('join-backoff-has-no-limit', {
+    bug: 'A newcomer doubles its wait after each attempt to join, without a limit.',
+    killedBy: 'C5',
+    find: 'while (true) {',
+    replace: 'for (let waitMs = 100; ; await sleep((waitMs *= 2))) {',
+  }),
+  member('leave-unconfirmed', {
+    bug: 'A member that leaves pings three others, and does not care whether any of them answers.',
+    killedBy: 'C9',
+    common: true,
+    find: 'const LEAVE_ROUNDS = 30;',
+    replace: 'const LEAVE_ROUNDS = 1;',
+  }),
+  {
+    name: 'leave-tells-one',
+    bug: 'A member that leaves tells one other, which may crash before it has passed that on.',
+    killedBy: 'C9',
+    edit: [
+      { file: 'member.ts', find: 'untold.size - HELPERS', replace: 'untold.size - 1' },
+      {
+        file: 'member.ts',
+        find: 'shuffled([...untold]).slice(0, HELPERS)',
+        replace: 'shuffled([...untold]).slice(0, 1)',
+      },
+    ],
+  },
+  member('leave-rejects', {
+    bug: 'leave throws if too few members have answered.',
+    killedBy: 'C9',
+    find: '      await sleep(ACK_MS);\n    }\n',
+    replace:
+      "      await sleep(ACK_MS);\n    }\n    if (untold.size > mayRemain) throw new Error('too few acks');\n",
+  }),
+  memberList('unknown-dead-dropped', {
+    bug: 'The death of a member that is not known is ignored, so old news about it is believed later (memberlist#345).',
+    killedBy: 'C10',
+    find: 'this.#others.set(update.of, update);',
+    replace:
+      "if (known === undefined && update.state === 'dead') return undefined;\n    this.#others.set(update.of, update);",
+  }),
+  member('asks-three-peers', {
+    bug: 'A newcomer asks only the first three of its peers.',
+    killedBy: 'C11',
+    find: 'shuffled(this.#node.peers)',
+    replace: 'shuffled(this.#node.peers.slice(0, 3))',
+  }),
+  member('leave-joins-first', {
+    bug: 'leave first fetches the list of members from a peer, which may take any time.',
+    killedBy: 'C12',
+    find: 'this.#members.leave();',
+    replace: 'await this.#join();\n    this.#members.leave();',
   }),
   member('pings-a-share', {
     bug: 'Each member pings a fifth of the others in each period, which is too many in a large group.',

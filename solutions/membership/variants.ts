@@ -38,6 +38,46 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'strict',
+    what: 'Throws when the grader breaks a promise of the contract.',
+    edit: [
+      detector(
+        'watch(of: NodeId): void {',
+        "watch(of: NodeId): void {\n    if (this.#arrivals.has(of)) throw new Error('watched twice');",
+      ),
+      detector(
+        'undefined) return;',
+        "undefined) throw new Error('a heartbeat of an unwatched node');",
+      ),
+      detector(
+        'undefined) return 0;',
+        "undefined) throw new Error('asked about an unwatched node');",
+      ),
+      member('#slowestMs = 0;', '#slowestMs = 0;\n  #clockOffsetMs: number | undefined;'),
+      member(
+        'async start(): Promise<void> {',
+        `async start(): Promise<void> {
+    const { id, peers } = this.#node;
+    if (this.#clockOffsetMs !== undefined) throw new Error('started twice');
+    if (peers.some((peer) => peer === id || peer.startsWith('j'))) throw new Error('wrong peers');
+    this.#clockOffsetMs = Date.now() - performance.now();`,
+      ),
+      member(
+        'async leave(): Promise<void> {',
+        `async leave(): Promise<void> {
+    if (this.#clockOffsetMs === undefined) throw new Error('left before the start');
+    if (this.#members.hasLeft) throw new Error('left twice');`,
+      ),
+      member(
+        'const sentMs = performance.now();',
+        `const sentMs = performance.now();
+    const offsetMs = Date.now() - sentMs;
+    if (Math.abs(offsetMs - (this.#clockOffsetMs ?? offsetMs)) > 5)
+      throw new Error('the wall clock was set without a restart');`,
+      ),
+    ],
+  },
+  {
     name: 'random-targets',
     what: 'Whom to ping is drawn each time, not taken in turn.',
     edit: [member('return this.#round.pop();', 'return shuffled(live)[0];')],
@@ -65,10 +105,7 @@ const variants: readonly Variant[] = [
   {
     name: 'waits-long-always',
     what: 'An answer may take 800 ms, whatever the last ones took.',
-    edit: [
-      member('const ACK_MS = 80;', 'const ACK_MS = 800;'),
-      member('Math.max(ACK_MS, 1.5 * this.#slowestMs)', 'ACK_MS'),
-    ],
+    edit: [member('Math.max(ACK_MS, 1.5 * this.#slowestMs)', '800')],
   },
   {
     name: 'tells-all',

@@ -1,53 +1,40 @@
 /**
- * Part A: checks a failure detector. It samples the suspicion level of each heartbeat sender five
- * times a second, and compares it with the sender's interval and the time since its last heartbeat.
+ * Part A: checks a failure detector. It samples the suspicion of each heart five times a second and
+ * at the limits, and compares it with the heart's interval and the time since its last heartbeat.
  * No formula is prescribed, so only clearly short and clearly long silences are checked.
  */
 
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { DEAD_AT } from '../contract.ts';
+import { Heart } from './heart.ts';
+import { GRADUAL, LONG_SILENCE_INTERVALS, SHORT_SILENCE_INTERVALS } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 
-/** A silence shorter than this many intervals is no failure: two heartbeats may be lost. */
-export const SHORT_SILENCE_INTERVALS = 3;
-/** A silence of at least this many intervals must count as a failure. */
-export const LONG_SILENCE_INTERVALS = 40;
-/** A detector must have learnt a sender's interval after this many heartbeats. */
-const WARM_UP_HEARTBEATS = 10;
-/** It must have adapted to a changed interval after this many heartbeats. */
-const ADAPTATION_HEARTBEATS = 60;
-/** The interval that a detector may assume until it has learnt the real one. */
-const ASSUMED_INTERVAL_MS = 1000;
-
 const SAMPLE_MS = 200;
-
-interface Sender {
-  everyMs: number;
-  beats: number;
-  /** The number of heartbeats after which the detector must know the interval. */
-  heartbeatsToLearn: number;
-  lastHeartbeatMs: number;
-  suspicion: number;
-}
+/** The sampling interval while the rise of a suspicion is timed. */
+const FINE_SAMPLE_MS = 20;
+/** The last sample of a short silence, in intervals. A mean of real arrivals is not exact. */
+const NEARLY_LONG_INTERVALS = SHORT_SILENCE_INTERVALS - 0.1;
+/** Formulas that are evaluated twice may differ by this share. */
+const ROUNDING = 1e-6;
 
 export class DetectorChecker {
   readonly #cluster: MembershipCluster;
   readonly #watcher: NodeId;
-  readonly #senders = new Map<NodeId, Sender>();
+  readonly #hearts = new Map<NodeId, Heart>();
 
   constructor(cluster: MembershipCluster) {
     this.#cluster = cluster;
     this.#watcher = cluster.ids.w1;
     cluster.onEmit((_node, name, value) => {
-      if (name !== 'heard') return;
-      const sender = this.#senderOf(value.from);
-      sender.beats++;
-      sender.lastHeartbeatMs = cluster.nowMs;
-      sender.suspicion = 0;
+      if (name === 'heard') this.#onHeartbeat(this.#heartOf(value.from));
     });
     cluster.onBoot((node) => {
-      if (node !== this.#watcher && this.#senders.has(node)) this.#startHeartbeats(node);
+      if (this.#hearts.has(node)) this.#startHeartbeats(node);
+      if (node !== this.#watcher) return;
+      for (const heart of this.#hearts.values()) heart.onWatched(cluster.nowMs);
+      cluster.after(0, () => this.#sample());
     });
     const sample = () => {
       this.#sample();
@@ -56,135 +43,153 @@ export class DetectorChecker {
     cluster.after(SAMPLE_MS, sample);
   }
 
-  /** Sets the heartbeat interval of a sender. It also applies after a restart. */
-  setHeartbeatInterval(node: NodeId, everyMs: number): void {
-    const before = this.#senders.get(node);
-    const heartbeatsToLearn = before
-      ? ADAPTATION_HEARTBEATS
-      : everyMs === ASSUMED_INTERVAL_MS
-        ? 0
-        : WARM_UP_HEARTBEATS;
-    const { lastHeartbeatMs, suspicion } = before ?? { lastHeartbeatMs: 0, suspicion: 0 };
-    this.#senders.set(node, {
-      everyMs,
-      beats: 0,
-      heartbeatsToLearn,
-      lastHeartbeatMs,
-      suspicion,
+  #onHeartbeat(heart: Heart): void {
+    const cluster = this.#cluster;
+    heart.onHeartbeat(cluster.nowMs);
+    const { heartbeatCount } = heart;
+    cluster.after(0, () => this.#sample());
+    cluster.after(NEARLY_LONG_INTERVALS * heart.shortestIntervalMs, () => {
+      if (heart.heartbeatCount === heartbeatCount) this.#sample();
     });
+  }
+
+  /** Sets the heartbeat interval of a heart. It also applies after a restart. */
+  setHeartbeatInterval(node: NodeId, everyMs: number): void {
+    const heart = this.#hearts.get(node);
+    if (heart === undefined) this.#hearts.set(node, new Heart(everyMs));
+    else heart.onNewRhythm(everyMs);
     this.#startHeartbeats(node);
   }
 
   #startHeartbeats(node: NodeId): void {
     // Deferred, because this may be called while the node is still booting.
-    this.#cluster.after(0, () => this.#cluster.invoke(node, 'beat', this.#senderOf(node).everyMs));
+    this.#cluster.after(0, () => this.#cluster.invoke(node, 'beat', this.#heartOf(node).everyMs));
   }
 
-  #senderOf(node: NodeId): Sender {
-    const sender = this.#senders.get(node);
-    if (sender === undefined) throw new Error(`${node} has no rhythm yet`);
-    return sender;
+  #heartOf(node: NodeId): Heart {
+    const heart = this.#hearts.get(node);
+    if (heart === undefined) throw new Error(`${node} has no rhythm yet`);
+    return heart;
   }
 
-  /** The suspicion level for a chart, capped a little above the threshold. */
+  /** The suspicion for a chart, capped a little above the threshold. */
   level(node: NodeId): number {
-    return Math.min(this.#senders.get(node)?.suspicion ?? 0, 1.5 * DEAD_AT);
+    return Math.min(this.#hearts.get(node)?.suspicion ?? 0, 1.5 * DEAD_AT);
   }
 
-  silentMs(node: NodeId): number {
-    return this.#cluster.nowMs - this.#senderOf(node).lastHeartbeatMs;
-  }
-
-  /** Runs until `beats` more heartbeats have arrived. */
-  awaitHeartbeats(node: NodeId, beats: number): void {
-    const sender = this.#senderOf(node);
-    const goal = sender.beats + beats;
+  /** Runs until `count` more heartbeats have arrived. */
+  awaitHeartbeats(node: NodeId, count: number): void {
+    const heart = this.#heartOf(node);
+    const goal = heart.heartbeatCount + count;
     const haveArrived = this.#cluster.runUntil(
-      () => sender.beats >= goal,
-      3 * beats * sender.everyMs,
+      () => heart.heartbeatCount >= goal,
+      3 * count * heart.everyMs,
     );
-    this.#cluster.sometimes(`${beats} heartbeats of a heart arrived`, haveArrived);
+    this.#cluster.sometimes(`${count} heartbeats of a heart arrived`, haveArrived);
   }
 
-  /**
-   * Runs until these senders count as dead. {@link #sample} fails the run if that takes too long.
-   */
+  /** Runs until these hearts count as dead. A sample fails the run if that takes too long. */
   expectDead(...nodes: readonly NodeId[]): void {
-    const isDead = () => nodes.every((node) => this.#senderOf(node).suspicion >= DEAD_AT);
-    const longestMs = Math.max(
-      ...nodes.map((node) => LONG_SILENCE_INTERVALS * this.#expectedIntervalMs(node)),
+    const hearts = nodes.map((node) => this.#heartOf(node));
+    const intervalMs = Math.max(...hearts.map((heart) => heart.longestIntervalMs));
+    this.#cluster.runUntil(
+      () => hearts.every(({ suspicion }) => suspicion >= DEAD_AT),
+      (LONG_SILENCE_INTERVALS + 1) * intervalMs + 2 * SAMPLE_MS,
     );
-    this.#cluster.runUntil(isDead, longestMs + 2 * SAMPLE_MS);
-  }
-
-  /** The interval that a detector may use: at least the assumed one until it has enough samples. */
-  #expectedIntervalMs(node: NodeId): number {
-    const { everyMs, beats, heartbeatsToLearn } = this.#senderOf(node);
-    return beats >= heartbeatsToLearn ? everyMs : Math.max(everyMs, ASSUMED_INTERVAL_MS);
-  }
-
-  #sample(): void {
-    const answer = this.#cluster.invoke(this.#watcher, 'suspicions');
-    const suspicions = answer ?? {};
-    for (const [node, sender] of this.#senders) {
-      const suspicion = suspicions[node];
-      if (typeof suspicion !== 'number' || !(suspicion >= 0)) {
-        this.#cluster.fail({
-          kind: 'contract',
-          ruleId: 'no-level',
-          rule: 'A suspicion is a number from 0 on (contract, DetectorLike.suspicion)',
-          evidence: `the suspicion of ${node} was ${String(suspicion)} at ${formatSeconds(this.#cluster.nowMs)}`,
-          lookAt: 'what is divided by zero, or was never set?',
-        });
-      }
-      this.#checkSuspicion(node, sender, suspicion);
-      sender.suspicion = suspicion;
-    }
-  }
-
-  #checkSuspicion(node: NodeId, sender: Sender, suspicion: number): void {
-    const { everyMs, beats, heartbeatsToLearn } = sender;
-    const silentMs = this.silentMs(node);
-    const isIntervalLearnt = beats >= heartbeatsToLearn;
-    const summary = `${node} beats every ${everyMs} ms, and was silent for ${formatSeconds(silentMs)}; its suspicion was ${formatLevel(suspicion)}`;
-    const at = `at ${formatSeconds(this.#cluster.nowMs)}`;
-    this.#cluster.expect(suspicion >= sender.suspicion * (1 - 1e-6), {
-      kind: 'safety',
-      ruleId: 'suspicion-falls',
-      rule: 'While a node is silent, its suspicion does not fall (handout, The contract)',
-      evidence: `${summary} ${at}, and ${formatLevel(sender.suspicion)} before; no heartbeat came in between`,
-      lookAt: 'what but a heartbeat makes a suspicion smaller here?',
-    });
-    const isShort = isIntervalLearnt && silentMs < SHORT_SILENCE_INTERVALS * everyMs;
-    this.#cluster.expect(!isShort || suspicion < DEAD_AT, {
-      kind: 'safety',
-      ruleId: 'false-alarm',
-      rule: `A silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals is no death (handout, The contract)`,
-      evidence: `${summary} ${at}`,
-    });
-    const isLong = silentMs >= LONG_SILENCE_INTERVALS * this.#expectedIntervalMs(node);
-    this.#cluster.expect(!isLong || suspicion >= DEAD_AT, {
-      ruleId: 'overlooked',
-      rule: `A silence of ${LONG_SILENCE_INTERVALS} usual intervals is a death (handout, The contract)`,
-      evidence: `${summary} ${at}`,
-    });
   }
 
   /** Users choose their own thresholds, so there must be levels between 0 and certainty. */
   expectGradual(node: NodeId): void {
-    const { everyMs } = this.#senderOf(node);
-    this.#cluster.runUntil(
-      () => this.#senderOf(node).suspicion >= 1,
-      LONG_SILENCE_INTERVALS * everyMs,
-    );
-    const { suspicion } = this.#senderOf(node);
-    this.#cluster.expect(suspicion < DEAD_AT, {
+    const heart = this.#heartOf(node);
+    const cluster = this.#cluster;
+    let lowUntilMs = cluster.nowMs;
+    while (heart.suspicion < DEAD_AT) {
+      if (heart.suspicion < 1) lowUntilMs = cluster.nowMs;
+      cluster.run(FINE_SAMPLE_MS);
+      this.#sample();
+    }
+    const riseMs = Math.round(cluster.nowMs - lowUntilMs);
+    cluster.expect(riseMs >= GRADUAL.riseMs, {
       kind: 'safety',
       ruleId: 'no-degrees',
-      rule: 'Suspicion grows by degrees: it passes 1 well before 8 (handout, The contract)',
-      evidence: `${node} beats every ${everyMs} ms; after ${formatSeconds(this.silentMs(node))} of silence its suspicion was ${formatLevel(suspicion)}, and ${SAMPLE_MS} ms before it was below 1`,
+      rule: `Suspicion grows by degrees: it passes 1 at least ${GRADUAL.riseMs} ms before ${DEAD_AT} (handout, The contract)`,
+      evidence: `${this.#summaryOf(node, heart.suspicion)}, and below 1 only ${riseMs} ms before`,
       lookAt: 'does the detector measure, or does it decide?',
     });
+  }
+
+  /** Asks many times in one instant, which must not change the answer. */
+  expectSameAnswers(node: NodeId): void {
+    const answers = Array.from({ length: 50 }, () => this.#ask()?.get(node) ?? 0);
+    const [first = 0, last = 0] = [answers[0], answers.at(-1)];
+    this.#cluster.expect(first === last || Math.abs(last - first) <= ROUNDING * first, {
+      kind: 'safety',
+      ruleId: 'asking-changes',
+      rule: 'Asking for a suspicion changes nothing (contract, DetectorLike.suspicion)',
+      evidence: `${this.#summaryOf(node, first)}, and ${formatLevel(last)} after ${answers.length} more questions in the same instant`,
+      lookAt: 'what does suspicion store?',
+    });
+  }
+
+  /** The suspicion of each heart, or undefined while the watcher is down. */
+  #ask(): Map<NodeId, number> | undefined {
+    const answer = this.#cluster.invoke(this.#watcher, 'suspicions');
+    if (!this.#cluster.isUp(this.#watcher)) return undefined;
+    const suspicions = new Map<NodeId, number>();
+    for (const node of this.#hearts.keys()) {
+      const suspicion = answer?.[node];
+      if (typeof suspicion !== 'number' || !(suspicion >= 0))
+        this.#cluster.fail({
+          kind: 'contract',
+          ruleId: 'no-level',
+          rule: 'A suspicion is a number from 0 on (contract, DetectorLike.suspicion)',
+          evidence: this.#summaryOf(node, suspicion),
+          lookAt: 'what is divided by zero, or was never set?',
+        });
+      suspicions.set(node, suspicion);
+    }
+    return suspicions;
+  }
+
+  #sample(): void {
+    for (const [node, suspicion] of this.#ask() ?? []) {
+      this.#checkSuspicion(node, suspicion);
+      this.#heartOf(node).suspicion = suspicion;
+    }
+  }
+
+  #checkSuspicion(node: NodeId, suspicion: number): void {
+    const heart = this.#heartOf(node);
+    const silentMs = this.#cluster.nowMs - heart.silentSinceMs;
+    if (suspicion < heart.suspicion * (1 - ROUNDING))
+      this.#cluster.fail({
+        kind: 'safety',
+        ruleId: 'suspicion-falls',
+        rule: 'While a node is silent, its suspicion does not fall (handout, The contract)',
+        evidence: `${this.#summaryOf(node, suspicion)}, and ${formatLevel(heart.suspicion)} before; no heartbeat came in between`,
+        lookAt: 'what but a heartbeat makes a suspicion smaller here?',
+      });
+    if (suspicion >= DEAD_AT && silentMs < SHORT_SILENCE_INTERVALS * heart.shortestIntervalMs)
+      this.#cluster.fail({
+        kind: 'safety',
+        ruleId: 'false-alarm',
+        rule: `A silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals is no death (handout, The contract)`,
+        evidence: this.#summaryOf(node, suspicion),
+      });
+    if (suspicion < DEAD_AT && silentMs >= LONG_SILENCE_INTERVALS * heart.longestIntervalMs)
+      this.#cluster.fail({
+        kind: 'liveness',
+        ruleId: 'overlooked',
+        rule: `A silence of ${LONG_SILENCE_INTERVALS} usual intervals is a death (handout, The contract)`,
+        evidence: this.#summaryOf(node, suspicion),
+      });
+  }
+
+  #summaryOf(node: NodeId, suspicion: unknown): string {
+    const { everyMs, silentSinceMs } = this.#heartOf(node);
+    const { nowMs } = this.#cluster;
+    const level = typeof suspicion === 'number' ? formatLevel(suspicion) : String(suspicion);
+    return `${node} beats every ${everyMs} ms, and was silent for ${formatSeconds(nowMs - silentSinceMs)}; its suspicion was ${level} at ${formatSeconds(nowMs)}`;
   }
 }
 

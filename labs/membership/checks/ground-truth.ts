@@ -1,227 +1,290 @@
 /**
- * The ground truth: which members are running, silent, partitioned or gone, and since when. All
- * faults that affect it are injected through this class, so that each view can be checked. Stale
- * views are tolerated for a grace period after a change.
+ * The ground truth: which members are running, silent, cut off or gone, and since when. It also
+ * says for how long old news about a member can still be on its way. Views are judged against it.
  */
-
-import { endAfter, endFaults, type NodeId } from 'faultlab';
+import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { AGREE_MS, LEAVE_MS, PATIENCE_MS } from '../contract.ts';
-import { formatBound } from '../feedback/format.ts';
+import { AGREE_APART_MS, AGREE_MS, PATIENCE_MS } from '../contract.ts';
+import { DEATHS_AT_ONCE, RECOVERY_MS, WARM_UP_MS } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 
-/** The minimum gap between two pauses. Closer ones would act as a single long pause. */
-const PAUSE_GAP_MS = 1500;
-
 const NEVER = Number.POSITIVE_INFINITY;
+const LONG_AGO = Number.NEGATIVE_INFINITY;
+
+export const isNewcomer = (node: NodeId) => node.startsWith('j');
+
+/** A time in which a member cannot be heard. Outages in quick succession count as one. */
+class Outage {
+  sinceMs = LONG_AGO;
+  #continuesUntilMs = LONG_AGO;
+
+  begin(nowMs: number): void {
+    if (nowMs >= this.#continuesUntilMs) this.sinceMs = nowMs;
+    this.#continuesUntilMs = NEVER;
+  }
+
+  /** An outage that begins within `recoveryMs` continues this one. */
+  end(nowMs: number, recoveryMs: number): void {
+    this.#continuesUntilMs = nowMs + recoveryMs;
+  }
+
+  isLong(nowMs: number): boolean {
+    return nowMs - this.sinceMs > PATIENCE_MS;
+  }
+}
+
+class MemberFacts {
+  /** The member is down or paused. */
+  readonly silence = new Outage();
+  /** The member is silent, or the network is partitioned. */
+  readonly separation = new Outage();
+  /** Undefined while the member runs. */
+  silentSinceMs: number | undefined = 0;
+  runningSinceMs = 0;
+  bootedAtMs = NEVER;
+  /** When its `leave` resolved, unless it has booted since. */
+  leftAtMs: number | undefined;
+  /** When all last agreed that it runs, unless it has been silent since. */
+  agreedAtMs = NEVER;
+  /** It is gone, and the others have not yet been seen to agree on that. */
+  isMissed = false;
+  /** From when all must know that it is gone. */
+  knownGoneAtMs = AGREE_MS;
+  /** Until when news that it is gone can be old, and not wrong. */
+  deadNewsUntilMs = LONG_AGO;
+  /** The same for news that it is alive. */
+  aliveNewsUntilMs = LONG_AGO;
+}
 
 export class GroundTruth {
-  protected readonly cluster: MembershipCluster;
-  /** Set if a view or the ground truth has changed since the views were last checked. */
-  protected hasChanged = true;
-  /** Since when a member has been down or paused; 0 before its first boot. */
-  readonly #silentSinceMs = new Map<NodeId, number>();
-  /** When each member last booted or resumed. */
-  readonly #upSinceMs = new Map<NodeId, number>();
-  /** For members that were away for long: until when others may still declare them dead. */
-  readonly #graceUntilMs = new Map<NodeId, number>();
-  readonly #leftAtMs = new Map<NodeId, number>();
-  #leaving: NodeId | undefined;
+  readonly #cluster: MembershipCluster;
+  readonly #members: ReadonlyMap<NodeId, MemberFacts>;
   /** During a partition: the index of each member's side. */
-  #partitionOf = new Map<NodeId, number>();
-  #partitionedAtMs = NEVER;
-  /** Until when any member may still be declared dead because of a partition that has healed. */
-  #partitionGraceUntilMs = 0;
+  #sideOf = new Map<NodeId, number>();
 
   constructor(cluster: MembershipCluster) {
-    this.cluster = cluster;
-    for (const node of cluster.nodes) this.#silentSinceMs.set(node, 0);
-    cluster.onBoot((node) => this.#markRunning(node));
+    this.#cluster = cluster;
+    this.#members = new Map(cluster.nodes.map((node) => [node, new MemberFacts()]));
+    // Initial members are expected from the start. Nobody misses a newcomer before its first boot.
+    for (const node of cluster.nodes) if (!isNewcomer(node)) this.#of(node).silence.begin(0);
   }
 
-  // ── Faults ─────────────────────────────────────────────────────────────────────────────────────
+  // ── What happens ───────────────────────────────────────────────────────────────────────────────
 
-  crash(node: NodeId): void {
-    if (!this.cluster.isUp(node)) return;
-    this.cluster.crash(node);
-    this.#markSilent(node);
+  onBoot(node: NodeId): void {
+    const { nowMs } = this.#cluster;
+    const member = this.#of(node);
+    // A list of members on its disk is as old as the crash.
+    if (this.#cluster.diskBytes(node) > 0) this.#expectOldNewsFrom(member, member.silence);
+    if (member.bootedAtMs === NEVER && (isNewcomer(node) || nowMs === 0)) this.#onFirstBoot(member);
+    else this.#onRunning(member, WARM_UP_MS);
+    member.bootedAtMs = nowMs;
+    member.leftAtMs = undefined;
   }
 
-  /** Starts a member that is down. This is also how a newcomer first boots. */
-  restart(node: NodeId): void {
-    this.cluster.restart(node);
+  /** The member has crashed, or is paused. */
+  onSilent(node: NodeId): void {
+    const { nowMs } = this.#cluster;
+    const member = this.#of(node);
+    if (member.silentSinceMs !== undefined) return;
+    member.silentSinceMs = nowMs;
+    member.silence.begin(nowMs);
+    member.separation.begin(nowMs);
+    if (member.leftAtMs === undefined) this.#onGone(member);
   }
 
-  pause(node: NodeId): void {
-    if (!this.cluster.isUp(node) || this.cluster.isPaused(node)) return;
-    this.cluster.pause(node);
-    this.#markSilent(node);
+  onResume(node: NodeId): void {
+    const member = this.#of(node);
+    if (member.silence.isLong(this.#cluster.nowMs)) this.#expectOldNewsFrom(member, member.silence);
+    this.#onRunning(member, RECOVERY_MS);
   }
 
-  resume(node: NodeId): void {
-    if (!this.cluster.isPaused(node)) return;
-    this.#markRunning(node);
-    this.cluster.resume(node);
+  onLeft(node: NodeId): void {
+    const member = this.#of(node);
+    member.leftAtMs = this.#cluster.nowMs;
+    this.#onGone(member);
   }
 
-  /** Pauses a member, runs for `ms`, and resumes it. */
-  pauseFor(node: NodeId, ms: number): void {
-    this.pause(node);
-    this.cluster.run(ms);
-    this.resume(node);
+  /** The member boots after a call of `leave`, which need not have resolved. */
+  onRejoin(node: NodeId): void {
+    this.#expectDeadNews(this.#of(node));
   }
 
-  /**
-   * Pauses a member for `ms` without running the cluster. Does nothing if it has only just resumed.
-   */
-  schedulePause(node: NodeId, ms: number): void {
-    if (this.cluster.nowMs - this.#runningSinceMs(node) < PAUSE_GAP_MS) return;
-    this.pause(node);
-    endAfter(this.cluster, ms, () => this.resume(node));
+  /** The network is cut into these parts, or is whole if there are none. */
+  onPartition(parts: readonly (readonly NodeId[])[]): void {
+    const { nowMs } = this.#cluster;
+    const wasPartitioned = this.isPartitioned;
+    this.#sideOf = new Map(parts.flatMap((part, i) => part.map((node) => [node, i] as const)));
+    for (const member of this.#members.values()) {
+      if (member.bootedAtMs === NEVER) continue;
+      if (wasPartitioned && member.separation.isLong(nowMs)) {
+        this.#expectDeadNews(member);
+        this.#expectOldNewsFrom(member, member.separation);
+      }
+      if (this.isPartitioned) member.separation.begin(nowMs);
+      else if (member.silentSinceMs === undefined) member.separation.end(nowMs, WARM_UP_MS);
+      if (member.deadNewsUntilMs > nowMs) this.#expectDeadNews(member);
+    }
+    this.#postponeDeadlines();
   }
 
-  /** Ends all faults, and resumes or restarts every member. */
-  recoverAll(): void {
-    endFaults(this.cluster);
-    for (const node of this.cluster.nodes) {
-      this.resume(node);
-      this.restart(node);
+  /** These members agree on who is alive. */
+  onAgreement(nodes: readonly NodeId[]): void {
+    for (const node of nodes) this.#of(node).agreedAtMs = this.#cluster.nowMs;
+    for (const member of this.#members.values()) member.isMissed = false;
+  }
+
+  /** All agree, and no running member is suspected. Only absent members can still hold old news. */
+  onSettled(): void {
+    for (const member of this.#members.values())
+      member.deadNewsUntilMs = Math.min(member.deadNewsUntilMs, this.#cluster.nowMs);
+  }
+
+  #onFirstBoot(member: MemberFacts): void {
+    const { nowMs } = this.#cluster;
+    member.silentSinceMs = undefined;
+    member.runningSinceMs = nowMs;
+    member.silence.end(nowMs, 0);
+    if (this.isPartitioned) member.separation.begin(nowMs);
+  }
+
+  #onRunning(member: MemberFacts, recoveryMs: number): void {
+    const { nowMs } = this.#cluster;
+    const outage = this.isPartitioned ? member.silence : member.separation;
+    if (outage.isLong(nowMs)) this.#expectDeadNews(member);
+    member.silence.end(nowMs, recoveryMs);
+    if (!this.isPartitioned) member.separation.end(nowMs, recoveryMs);
+    member.silentSinceMs = undefined;
+    member.runningSinceMs = nowMs;
+    member.agreedAtMs = NEVER;
+    member.isMissed = false;
+  }
+
+  #onGone(member: MemberFacts): void {
+    member.knownGoneAtMs = this.#cluster.nowMs + AGREE_MS;
+    member.isMissed = true;
+    this.#postponeDeadlines();
+  }
+
+  /** Gives the group its longer limit for all that it does not have to know yet. */
+  #postponeDeadlines(): void {
+    const { nowMs } = this.#cluster;
+    const members = [...this.#members.values()];
+    const open = members.filter(({ isMissed, knownGoneAtMs }) => isMissed && knownGoneAtMs > nowMs);
+    if (!this.isPartitioned && open.length <= DEATHS_AT_ONCE) return;
+    for (const member of open) member.knownGoneAtMs = nowMs + AGREE_APART_MS;
+  }
+
+  #expectDeadNews(member: MemberFacts): void {
+    member.deadNewsUntilMs = Math.max(member.deadNewsUntilMs, this.#cluster.nowMs + this.#limitMs);
+  }
+
+  /** A member is back from an outage, with all the news that was current when it began. */
+  #expectOldNewsFrom(source: MemberFacts, { sinceMs }: Outage): void {
+    const untilMs = this.#cluster.nowMs + this.#limitMs;
+    for (const member of this.#members.values()) {
+      if (member === source) continue;
+      if (member.deadNewsUntilMs > sinceMs) this.#expectDeadNews(member);
+      // The others can tell that its news is old, unless it alone has the member's last words.
+      const wasAwayAtAgreement = member.agreedAtMs !== NEVER && member.agreedAtMs > sinceMs;
+      if (member.knownGoneAtMs > sinceMs && !wasAwayAtAgreement) member.aliveNewsUntilMs = untilMs;
     }
   }
 
-  partition(...parts: readonly (readonly NodeId[])[]): void {
-    this.cluster.partition(...parts);
-    this.#partitionOf = new Map(parts.flatMap((part, i) => part.map((node) => [node, i] as const)));
-    this.#partitionedAtMs = this.cluster.nowMs;
-    this.hasChanged = true;
-  }
-
-  heal(): void {
-    this.cluster.heal();
-    const { nowMs } = this.cluster;
-    if (nowMs - this.#partitionedAtMs > PATIENCE_MS) this.#partitionGraceUntilMs = nowMs + AGREE_MS;
-    this.#partitionOf.clear();
-    this.#partitionedAtMs = NEVER;
-    this.hasChanged = true;
-  }
-
-  /** The member leaves, runs on for `lingerMs`, and is switched off. */
-  leave(node: NodeId, lingerMs = 0): void {
-    if (!this.cluster.isUp(node) || this.cluster.isPaused(node)) return;
-    const fromMs = this.cluster.nowMs;
-    let hasResolved = false;
-    this.#leaving = node;
-    this.cluster.request(node, 'leave', [], () => {
-      hasResolved = true;
-    });
-    const isInTime = this.cluster.runUntil(() => hasResolved, LEAVE_MS);
-    this.cluster.expect(isInTime, {
-      ruleId: 'leave-hangs',
-      rule: `After ${formatBound(LEAVE_MS)}, leave has resolved (contract, LEAVE_MS)`,
-      evidence: `leave of ${node} was called at ${formatSeconds(fromMs)}, and has not resolved`,
-      lookAt: 'for what does it wait, and does that always come?',
-    });
-    this.#leftAtMs.set(node, this.cluster.nowMs);
-    this.#leaving = undefined;
-    this.hasChanged = true;
-    this.cluster.run(lingerMs);
-    this.cluster.crash(node);
-    this.#markSilent(node);
-  }
-
-  /** Ends all grace periods, so that earlier faults no longer excuse a wrong view. */
-  protected endGracePeriods(): void {
-    for (const node of this.#graceUntilMs.keys()) this.#graceUntilMs.set(node, 0);
-    this.#partitionGraceUntilMs = 0;
-  }
-
-  #markSilent(node: NodeId): void {
-    // A member that crashes in a pause has been silent for longer.
-    if (!this.#silentSinceMs.has(node)) this.#silentSinceMs.set(node, this.cluster.nowMs);
-    this.hasChanged = true;
-  }
-
-  #markRunning(node: NodeId): void {
-    const { nowMs } = this.cluster;
-    const silentMs = nowMs - (this.#silentSinceMs.get(node) ?? nowMs);
-    const wasGone = this.#leftAtMs.delete(node) || silentMs > PATIENCE_MS;
-    if (wasGone) this.#graceUntilMs.set(node, nowMs + AGREE_MS);
-    this.#silentSinceMs.delete(node);
-    this.#upSinceMs.set(node, nowMs);
-    this.hasChanged = true;
+  /** How long news may take to reach all, also a member that must find all deaths by itself. */
+  get #limitMs(): number {
+    const goneCount = this.#cluster.nodes.filter(
+      (node) => this.#of(node).bootedAtMs !== NEVER && !this.isRunning(node),
+    ).length;
+    return this.isPartitioned || goneCount > DEATHS_AT_ONCE ? AGREE_APART_MS : AGREE_MS;
   }
 
   // ── What is true ───────────────────────────────────────────────────────────────────────────────
 
-  protected isRunning(node: NodeId): boolean {
-    return !this.#silentSinceMs.has(node) && !this.#leftAtMs.has(node);
+  get running(): NodeId[] {
+    return this.#cluster.nodes.filter((node) => this.isRunning(node));
   }
 
-  protected isConnected(a: NodeId, b: NodeId): boolean {
-    return this.#partitionOf.get(a) === this.#partitionOf.get(b);
+  get isPartitioned(): boolean {
+    return this.#sideOf.size > 0;
   }
 
-  protected get isPartitioned(): boolean {
-    return this.#partitionOf.size > 0;
+  isRunning(node: NodeId): boolean {
+    const { silentSinceMs, leftAtMs } = this.#of(node);
+    return silentSinceMs === undefined && leftAtMs === undefined;
   }
 
-  protected hasLeft(node: NodeId): boolean {
-    return this.#leftAtMs.has(node);
+  isConnected(a: NodeId, b: NodeId): boolean {
+    return this.#sideOf.get(a) === this.#sideOf.get(b);
   }
 
-  /** Whether the member has left, or its `leave` is still running. */
-  protected isLeaving(node: NodeId): boolean {
-    return this.#leftAtMs.has(node) || this.#leaving === node;
+  /** Whether `subject` runs, on the same side as `observer`. */
+  isReachable(observer: NodeId, subject: NodeId): boolean {
+    return this.isRunning(subject) && this.isConnected(observer, subject);
   }
 
-  /** Whether `subject` has been silent, or cut off from `observer`, for at least `forMs`. */
-  protected isUnreachableFor(observer: NodeId, subject: NodeId, forMs: number): boolean {
-    const partitionedAtMs = this.isConnected(observer, subject) ? NEVER : this.#partitionedAtMs;
-    const sinceMs = Math.min(this.#silentSinceMs.get(subject) ?? NEVER, partitionedAtMs);
-    return this.cluster.nowMs - sinceMs >= forMs;
+  hasLeft(node: NodeId): boolean {
+    return this.#of(node).leftAtMs !== undefined;
   }
 
-  /** Whether the member crashed or left so long ago that all others must know. */
-  protected isLongGone(node: NodeId): boolean {
-    const goneAt = Math.min(
-      this.#silentSinceMs.get(node) ?? NEVER,
-      this.#leftAtMs.get(node) ?? NEVER,
-    );
-    return this.cluster.nowMs - goneAt >= AGREE_MS;
+  /** The time since the member last booted; negative before its first boot. */
+  uptimeMs(node: NodeId): number {
+    return this.#cluster.nowMs - this.#of(node).bootedAtMs;
   }
 
-  /** Whether the member started so recently that it cannot yet recognise a stale update. */
-  protected hasJustStarted(node: NodeId): boolean {
-    return this.cluster.nowMs - this.#runningSinceMs(node) < AGREE_MS;
+  /** Whether the member has been silent for longer than others must wait for it. */
+  isLongSilent(node: NodeId): boolean {
+    const { silentSinceMs, silence } = this.#of(node);
+    return silentSinceMs !== undefined && silence.isLong(this.#cluster.nowMs);
   }
 
-  /** Whether a stale update can explain why `observer` regards `subject` as gone. */
-  protected isInGracePeriod(observer: NodeId, subject: NodeId): boolean {
-    const untilMs = Math.max(this.#graceUntilMs.get(subject) ?? 0, this.#partitionGraceUntilMs);
-    const isObserverNew = this.hasJustStarted(observer) && this.#graceUntilMs.has(subject);
-    return this.cluster.nowMs < untilMs || isObserverNew;
+  /** Whether `observer` could not have heard from `subject` for longer than it must wait. */
+  isLongUnreachable(observer: NodeId, subject: NodeId): boolean {
+    if (this.isReachable(observer, subject)) return false;
+    return this.hasLeft(subject) || this.#of(subject).separation.isLong(this.#cluster.nowMs);
   }
 
-  /** Whether `observer` was running when `subject` left. */
-  protected witnessedLeave(observer: NodeId, subject: NodeId): boolean {
-    const leftAt = this.#leaving === subject ? this.cluster.nowMs : this.#leftAtMs.get(subject);
-    return leftAt !== undefined && this.#runningSinceMs(observer) < leftAt;
+  /** Whether news that the member is gone can still be on its way. */
+  hasDeadNews(node: NodeId): boolean {
+    return this.#cluster.nowMs < this.#of(node).deadNewsUntilMs;
+  }
+
+  /** Whether old news explains why `observer` regards `subject` as gone. */
+  isDeadNewsExcused(observer: NodeId, subject: NodeId): boolean {
+    const wasEverGone = this.#of(subject).deadNewsUntilMs !== LONG_AGO;
+    return this.hasDeadNews(subject) || (wasEverGone && this.#hasJustStarted(observer));
+  }
+
+  /** Whether `observer` may report `subject` as alive: it is, or that news is not yet too old. */
+  mayBeAlive(observer: NodeId, subject: NodeId): boolean {
+    if (this.isRunning(subject) || this.#hasJustStarted(observer)) return true;
+    const { knownGoneAtMs, aliveNewsUntilMs } = this.#of(subject);
+    const { nowMs } = this.#cluster;
+    const { separation, runningSinceMs } = this.#of(observer);
+    // A member that was paused meanwhile works off the messages that have waited for it.
+    const isCatchingUp = separation.sinceMs < knownGoneAtMs && nowMs - runningSinceMs < AGREE_MS;
+    return nowMs < Math.max(knownGoneAtMs, aliveNewsUntilMs) || isCatchingUp;
+  }
+
+  /** A member that has just started knows nothing against which it could check old news. */
+  #hasJustStarted(node: NodeId): boolean {
+    return this.uptimeMs(node) < this.#limitMs;
   }
 
   /** Describes a member for the evidence, such as `n3 has been silent since 1.204 s`. */
-  protected describeMember(node: NodeId): string {
-    const leftAt = this.#leftAtMs.get(node);
-    const since = this.#silentSinceMs.get(node);
-    const runningSinceMs = this.#runningSinceMs(node);
-    if (this.#leaving === node) return `${node} is just leaving`;
-    if (leftAt !== undefined) return `${node} left at ${formatSeconds(leftAt)}`;
-    if (since !== undefined) return `${node} has been silent since ${formatSeconds(since)}`;
+  describe(node: NodeId): string {
+    const { leftAtMs, silentSinceMs, runningSinceMs } = this.#of(node);
+    if (leftAtMs !== undefined) return `${node} left at ${formatSeconds(leftAtMs)}`;
+    if (silentSinceMs !== undefined)
+      return `${node} has been silent since ${formatSeconds(silentSinceMs)}`;
     return runningSinceMs > 0
       ? `${node} has been running since ${formatSeconds(runningSinceMs)}`
       : `${node} is running`;
   }
 
-  #runningSinceMs(node: NodeId): number {
-    return this.#upSinceMs.get(node) ?? 0;
+  #of(node: NodeId): MemberFacts {
+    const member = this.#members.get(node);
+    if (member === undefined) throw new Error(`${node} is not a member`);
+    return member;
   }
 }

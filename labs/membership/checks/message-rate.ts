@@ -4,12 +4,19 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { MESSAGES_MAX } from '../contract.ts';
+import { trafficOf } from '../feedback/calls.ts';
+import { formatBound } from '../feedback/format.ts';
+import type { MembershipCluster } from './types.ts';
 
 /** The sampling interval. It is short, so that a flood of messages ends the run at once. */
 const SAMPLE_MS = 250;
+/** The time in which the gossip about the last change dies down. */
+const AFTERMATH_MS = 3000;
+const CALM_WINDOW_MS = 6000;
 
 /** Runs for `forMs` without faults, and fails if any member exceeds its message budget. */
-export function expectMessageRate(cluster: Cluster, forMs: number): void {
+export function expectMessageRate(cluster: MembershipCluster, forMs: number): void {
+  const fromMs = cluster.nowMs;
   const members = cluster.nodes.filter((node) => cluster.isUp(node));
   const before = new Map(members.map((node) => [node, cluster.boundaryCount(node, 'send')]));
   const sentBy = (node: NodeId) => cluster.boundaryCount(node, 'send') - (before.get(node) ?? 0);
@@ -19,14 +26,22 @@ export function expectMessageRate(cluster: Cluster, forMs: number): void {
     const offender = members.find((node) => sentBy(node) > budget);
     if (offender === undefined) continue;
     const mean = members.reduce((sum, node) => sum + sentBy(node), 0) / members.length;
-    const elapsed = formatSeconds(elapsedMs + SAMPLE_MS);
     cluster.fail({
       kind: 'contract',
       ruleId: 'chatty',
-      rule: `A member sends at most ${MESSAGES_MAX} messages a second (contract, MESSAGES_MAX)`,
-      evidence: `in a calm group of ${members.length}, ${offender} sent ${sentBy(offender)} messages in ${elapsed}, requests and replies; the mean was ${Math.round(mean)}`,
+      rule: `A member sends at most ${MESSAGES_MAX} messages a second, here ${budget} in ${formatBound(forMs)} (contract, MESSAGES_MAX)`,
+      evidence: `in a calm group of ${members.length}, ${offender} sent ${sentBy(offender)} messages from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}; the average member sent ${Math.round(mean)} messages`,
+      picture: trafficOf(cluster, offender, fromMs),
+      lookAt:
+        'which of these messages are too many: its own requests, or its replies to many others?',
     });
   }
+}
+
+/** Checks the rate after a series of changes, none of which may leave traffic behind. */
+export function expectCalmMessageRate(cluster: MembershipCluster): void {
+  cluster.run(AFTERMATH_MS);
+  expectMessageRate(cluster, CALM_WINDOW_MS);
 }
 
 /** Charts the size of the group, and the messages and bytes that each member sends. */

@@ -1,6 +1,8 @@
 /** Seed counts for `lab test` and for grading. */
 
 /** A scripted scenario: seeds vary only names and timing. */
-export const SCRIPTED = { test: 3, grade: 15 };
+export const SCRIPTED = { test: 3, grade: 9 };
 /** A scenario with a random plan. */
-export const RANDOM = { test: 6, grade: 60 };
+export const RANDOM = { test: 6, grade: 30 };
+/** A swarm, whose runs differ so much that each meets only a few corners. */
+export const SWARM = { test: 40, grade: 60 };

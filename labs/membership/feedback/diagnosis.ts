@@ -1,54 +1,87 @@
 /**
- * The diagnosis for a member that was wrongly declared dead. The observer's earlier views of it
- * show which step made the mistake.
+ * The diagnosis of a wrong view: what the observer has thought of the member before, what has
+ * happened to both, and which message or timer led to the wrong report.
  */
-import type { Diagnosis, FailedRun } from 'faultlab';
-import { eventEntry } from '../../kit/exchanges.ts';
+import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
+import { formatValue } from '../../kit/calls.ts';
+import { eventEntry, type Trace } from '../../kit/exchanges.ts';
 import { PATIENCE_MS } from '../contract.ts';
+import { filterToMember } from './calls.ts';
+
+type TraceRecord = Trace[number];
+
+/** The states whose report breaks each rule. */
+const WRONG_STATES: Readonly<Record<string, readonly unknown[]>> = {
+  'false-death': ['dead'],
+  'leaver-dead': ['dead'],
+  risen: ['alive', 'suspect'],
+  'false-leave': ['left'],
+};
+const DISAGREEMENTS = ['not-detected', 'not-back', 'leave-lost', 'cut-unnoticed'];
+const ROWS_MAX = 6;
 
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
-  if (!['false-death', 'leaver-dead'].includes(finding.ruleId)) return undefined;
   const [node, of] = about.nodes;
-  const viewIn = ({ facts }: (typeof trace)[number]) => {
-    const view = facts.emitted?.value as { of: string; state: string } | undefined;
-    return view?.of === of ? view?.state : undefined;
-  };
-  const history = trace.filter(
+  const wrongStates = WRONG_STATES[finding.ruleId];
+  if (node === undefined || of === undefined) return undefined;
+  if (wrongStates === undefined && !DISAGREEMENTS.includes(finding.ruleId)) return undefined;
+  const records = trace.filter(
     (record) =>
       record.node === node &&
-      (viewIn(record) || record.kind === 'pause' || record.kind === 'resume'),
+      (stateIn(record, of) !== undefined || ['pause', 'resume', 'restart'].includes(record.kind)),
   );
-  const diagnosis = {
-    title: `What ${node} has thought of ${of}`,
-    moments: history.slice(-5).map(eventEntry),
-  };
-  if (finding.ruleId === 'leaver-dead') return diagnosis;
-  const before = history.slice(0, -1);
-  const views = before.flatMap((record) => viewIn(record) ?? []);
+  // The event in which the wrong report is made runs to its end, and may make further reports.
+  const wrongIndex = records.findIndex(
+    (record) => record.atMs >= finding.atMs && wrongStates?.includes(stateIn(record, of)),
+  );
+  const history = wrongIndex < 0 ? records : records.slice(0, wrongIndex + 1);
+  const lastReport = history.findLast((record) => stateIn(record, of) !== undefined);
+  if (lastReport === undefined) return undefined;
+  const message = messageBehind(lastReport, of, trace);
+  const moments = history.slice(-ROWS_MAX).flatMap((record) => {
+    return record === lastReport && message ? [message, eventEntry(record)] : [eventEntry(record)];
+  });
+  const diagnosis = { title: `What ${node} has thought of ${of}`, moments };
+  if (finding.ruleId !== 'false-death') return diagnosis;
+  if (message !== undefined)
+    return { ...diagnosis, lookAt: `why does this message make ${node} declare ${of} dead?` };
+  const before = history.slice(0, history.indexOf(lastReport));
+  return { ...diagnosis, lookAt: questionAboutTimer(before, { node, of, atMs: finding.atMs }) };
+}
+
+/** The state that a record reports for a member, if any. */
+function stateIn({ facts }: TraceRecord, of: NodeId): unknown {
+  const view = facts.emitted?.value;
+  const isView = typeof view === 'object' && view !== null && 'of' in view && 'state' in view;
+  return isView && view.of === of ? view.state : undefined;
+}
+
+/** The message whose arrival led to a report, if it names the member that the report is about. */
+function messageBehind(report: TraceRecord, of: NodeId, trace: Trace): TimelineEntry | undefined {
+  const cause = trace[report.facts.cause ?? -1];
+  const wire = cause?.kind === 'deliver' ? cause.facts.wire : undefined;
+  if (wire === undefined || !JSON.stringify([wire.from, wire.body]).includes(`"${of}"`))
+    return undefined;
+  const what = wire.kind === 'reply' ? `the reply to ${wire.method}` : wire.method;
+  const text = `${what} arrives from ${wire.from}: ${formatValue(filterToMember(of)(wire.body))}`;
+  return { atMs: report.atMs, text };
+}
+
+/** The question for a death that the observer has declared by itself. */
+function questionAboutTimer(
+  before: readonly TraceRecord[],
+  { node, of, atMs }: { node: NodeId; of: NodeId; atMs: number },
+): string {
+  const states = before.flatMap((record) => stateIn(record, of) ?? []);
   const last = before.at(-1);
-  const sinceMs = finding.atMs - (last?.atMs ?? 0);
-  if (last?.kind === 'resume' && sinceMs < PATIENCE_MS)
-    return {
-      ...diagnosis,
-      lookAt: `${node} has just been paused itself: does that time count against a suspect?`,
-    };
-  if (!views.includes('suspect'))
-    return {
-      ...diagnosis,
-      lookAt: `${node} has never suspected ${of}: what follows from a probe that fails?`,
-    };
-  if (views.at(-1) === 'alive')
-    return {
-      ...diagnosis,
-      lookAt: 'the suspicion had been refuted: what ends its timer, or what does that check?',
-    };
-  if (sinceMs < PATIENCE_MS)
-    return {
-      ...diagnosis,
-      lookAt: 'this suspicion has had little time: which suspicion does its timer belong to?',
-    };
-  return {
-    ...diagnosis,
-    lookAt: `${of} has not refuted this suspicion: does it hear of it, and what makes its answer win against it?`,
-  };
+  const isRecent = atMs - (last?.atMs ?? 0) < PATIENCE_MS;
+  if (last?.kind === 'resume' && isRecent)
+    return `${node} has just been paused itself: does that time count against ${of}?`;
+  if (!states.includes('suspect'))
+    return `${node} has never suspected ${of}: how much silence does it take for a death?`;
+  if (states.at(-1) === 'alive')
+    return 'the suspicion had been refuted: what ends its timer, or what does that check?';
+  if (isRecent)
+    return 'this suspicion has had little time: how long is its timer, and which suspicion started it?';
+  return `no refutation has won at ${node}: did ${of} hear of the suspicion, and did its answer arrive in time?`;
 }

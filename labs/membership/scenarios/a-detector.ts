@@ -1,10 +1,19 @@
 /** Part A: an accrual failure detector, which learns the heartbeat interval of each link. */
 
-import type { Scenario } from 'faultlab';
-import { detectorChecker, SHORT_SILENCE_INTERVALS } from '../checks/detector.ts';
+import type { NodeId, Scenario } from 'faultlab';
+import { detectorChecker } from '../checks/detector.ts';
+import {
+  ADAPTATION_HEARTBEATS,
+  GRADUAL,
+  INTERVAL_MS,
+  SHORT_SILENCE_INTERVALS,
+} from '../checks/limits.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { DEAD_AT } from '../contract.ts';
+
+/** Long enough to overflow a formula, and to outweigh all intervals of a large history. */
+const LONG_PAUSE_MS = 300_000;
 
 export const detector: readonly Scenario<MembershipContract>[] = [
   {
@@ -17,11 +26,14 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     run(cluster) {
       const { h1 } = cluster.ids;
       const checker = detectorChecker(cluster);
-      checker.setHeartbeatInterval(h1, 500);
+      checker.setHeartbeatInterval(h1, GRADUAL.intervalMs);
       checker.awaitHeartbeats(h1, 15);
       cluster.pause(h1);
+      cluster.run(GRADUAL.intervalMs);
+      checker.expectSameAnswers(h1);
       checker.expectGradual(h1);
-      checker.expectDead(h1);
+      checker.expectSameAnswers(h1);
+      cluster.run(LONG_PAUSE_MS);
       cluster.resume(h1);
       checker.awaitHeartbeats(h1, 5);
       cluster.crash(h1);
@@ -60,17 +72,18 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     id: 'A3',
     title: 'two lost heartbeats are no death, however regular the heart was',
     points: 3,
-    nodes: { w: 1, h: 3 },
+    nodes: { w: 1, h: 4 },
     seeds: SCRIPTED,
     lookAt: 'what does a formula say when all intervals were the same?',
     run(cluster) {
       const checker = detectorChecker(cluster);
       cluster.network({ minMs: 2, typicalMs: 2, tailChance: 0 });
-      const { w1, h1, h2, h3 } = cluster.ids;
+      const { w1, h1, h2, h3, h4 } = cluster.ids;
       for (const [sender, everyMs] of [
         [h1, 100],
         [h2, 400],
         [h3, 1000],
+        [h4, 1500],
       ] as const) {
         checker.setHeartbeatInterval(sender, everyMs);
         checker.awaitHeartbeats(sender, 12);
@@ -104,7 +117,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
   {
     id: 'A5',
     title: 'after one long pause, a death is found out as soon as before',
-    points: 3,
+    points: 2,
     nodes: { w: 1, h: 1 },
     seeds: SCRIPTED,
     lookAt: 'what does the pause itself do to what is usual?',
@@ -113,12 +126,16 @@ export const detector: readonly Scenario<MembershipContract>[] = [
       const checker = detectorChecker(cluster);
       checker.setHeartbeatInterval(h1, 200);
       checker.awaitHeartbeats(h1, 25);
-      cluster.pause(h1);
-      cluster.run(30_000);
-      cluster.resume(h1);
-      checker.awaitHeartbeats(h1, 12);
-      cluster.crash(h1);
-      checker.expectDead(h1);
+      for (const pauseMs of [30_000, LONG_PAUSE_MS, 3000]) {
+        cluster.pause(h1);
+        cluster.run(pauseMs);
+        cluster.resume(h1);
+        checker.awaitHeartbeats(h1, 12);
+        cluster.crash(h1);
+        checker.expectDead(h1);
+        cluster.restart(h1);
+        checker.awaitHeartbeats(h1, ADAPTATION_HEARTBEATS);
+      }
     },
   },
   {
@@ -131,16 +148,17 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     run(cluster) {
       const { h1, h2 } = cluster.ids;
       const checker = detectorChecker(cluster);
-      // h1 switches to a shorter interval, and h2 to a longer one.
-      checker.setHeartbeatInterval(h1, 1000);
-      checker.setHeartbeatInterval(h2, 100);
-      checker.awaitHeartbeats(h1, 25);
-      checker.setHeartbeatInterval(h1, 100);
-      checker.setHeartbeatInterval(h2, 1000);
-      checker.awaitHeartbeats(h1, 60);
+      // h1 switches to the shortest interval, and h2 to the longest, after a thousand heartbeats.
+      checker.setHeartbeatInterval(h1, INTERVAL_MS.max);
+      checker.setHeartbeatInterval(h2, INTERVAL_MS.min);
+      checker.awaitHeartbeats(h1, 70);
+      checker.setHeartbeatInterval(h1, INTERVAL_MS.min);
+      checker.setHeartbeatInterval(h2, INTERVAL_MS.max);
+      const changedAtMs = cluster.nowMs;
+      checker.awaitHeartbeats(h1, ADAPTATION_HEARTBEATS);
       cluster.crash(h1);
       checker.expectDead(h1);
-      checker.awaitHeartbeats(h2, 60);
+      cluster.run(changedAtMs + (ADAPTATION_HEARTBEATS + 0.5) * INTERVAL_MS.max - cluster.nowMs);
       cluster.crash(h2);
       checker.expectDead(h2);
     },
@@ -148,7 +166,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
   {
     id: 'A7',
     title: 'setting the wall clock neither kills nor revives a node',
-    points: 3,
+    points: 2,
     nodes: { w: 1, h: 2 },
     seeds: SCRIPTED,
     lookAt: 'which clock tells how long a silence is: the one that people can set?',
@@ -165,6 +183,11 @@ export const detector: readonly Scenario<MembershipContract>[] = [
       cluster.run(1000);
       cluster.jumpClock(w1, -60_000);
       checker.expectDead(h1);
+      // A jump between two heartbeats must not enter the history as an interval, either.
+      cluster.jumpClock(w1, 3_600_000);
+      checker.awaitHeartbeats(h2, 2);
+      cluster.crash(h2);
+      checker.expectDead(h2);
     },
   },
   {
@@ -176,15 +199,25 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     lookAt: 'what does a heartbeat that comes late, or twice, do to what is usual?',
     run: runLossyNetwork,
   },
+  {
+    id: 'A9',
+    title:
+      'the first heartbeats are judged rightly, however soon they come, and if they come twice',
+    points: 2,
+    nodes: { w: 1, h: 4 },
+    seeds: SCRIPTED,
+    lookAt: 'which intervals does the history hold after the first heartbeats, and are they usual?',
+    run: runFirstHeartbeats,
+  },
 ];
 
 function runLossyNetwork(cluster: MembershipCluster): void {
   const checker = detectorChecker(cluster);
   cluster.network({ dropChance: 0.1, duplicateChance: 0.1, tailChance: 0.05, tailMs: 300 });
   const senders = cluster.nodes.slice(1);
-  for (const sender of senders) checker.setHeartbeatInterval(sender, cluster.draw.int(2, 15) * 100);
+  for (const sender of senders) checker.setHeartbeatInterval(sender, cluster.draw.int(1, 15) * 100);
   cluster.run(20_000);
-  const [first, second, third] = cluster.draw.shuffle(senders) as [string, string, string];
+  const [first = '', second = '', third = ''] = cluster.draw.shuffle(senders);
   cluster.crash(first);
   cluster.crash(second);
   checker.expectDead(first, second);
@@ -192,4 +225,38 @@ function runLossyNetwork(cluster: MembershipCluster): void {
   checker.awaitHeartbeats(second, 12);
   cluster.crash(third);
   checker.expectDead(third);
+}
+
+/** The watcher starts again and again, and each time hears only a few heartbeats of each heart. */
+function runFirstHeartbeats(cluster: MembershipCluster): void {
+  const { w1, h1, h2, h3, h4 } = cluster.ids;
+  const checker = detectorChecker(cluster);
+  const intervalsMs = new Map([
+    [h1, INTERVAL_MS.min],
+    [h2, 400],
+    [h3, 1000],
+    [h4, INTERVAL_MS.max],
+  ]);
+  /** All hearts beat at the multiples of this time. */
+  const commonBeatMs = 6000;
+  for (const [heart, everyMs] of intervalsMs) checker.setHeartbeatInterval(heart, everyMs);
+  for (const [round, heartbeats] of [1, 2, 3, 5, 8, 12].entries()) {
+    cluster.crash(w1);
+    cluster.run(2 * commonBeatMs - (cluster.nowMs % commonBeatMs) - 1);
+    cluster.restart(w1);
+    const isFirstRepeated = (round + cluster.seed) % 2 === 0;
+    cluster.note(
+      `heartbeats that arrive of each heart: ${heartbeats}${isFirstRepeated ? ', the first twice' : ''}`,
+    );
+    const sentCounts = new Map<NodeId, number>();
+    cluster.filter(({ kind, from }) => {
+      if (kind === 'reply') return undefined;
+      const count = (sentCounts.get(from) ?? 0) + 1;
+      sentCounts.set(from, count);
+      if (count > heartbeats) return 'drop';
+      return count === 1 && isFirstRepeated ? { duplicateAfterMs: 5 } : undefined;
+    });
+    cluster.run(heartbeats * INTERVAL_MS.max);
+    checker.expectDead(...intervalsMs.keys());
+  }
 }

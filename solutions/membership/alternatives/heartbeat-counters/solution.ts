@@ -62,12 +62,15 @@ function statisticsOf({ intervalsMs }: Arrivals): { meanMs: number; deviationMs:
 
 const PERIOD_MS = 300;
 const FANOUT = 2;
+const CALL_DEAD_EVERY = 3;
 /** A member whose counter stalls for this long is dead. */
 const STALL_MS = 5000;
 
 interface Count {
   readonly beats: number;
   readonly hasLeft: boolean;
+  /** The sender has declared the member dead: this is its last count, and no sign of life. */
+  readonly isLast?: boolean;
 }
 
 type Counts = Readonly<Record<NodeId, Count>>;
@@ -107,7 +110,10 @@ export class CountingMember implements MemberLike {
         const hasStalled = now - other.movedMs > STALL_MS;
         if (hasStalled && other.state === 'alive') this.#set(of, { ...other, state: 'dead' });
       }
-      for (const member of this.#pickRandom(FANOUT, 'alive', 'dead')) void this.#gossipTo(member);
+      for (const member of this.#pickRandom(FANOUT, 'alive')) void this.#gossipTo(member);
+      // A dead member may be only cut off.
+      if (this.#own.beats % CALL_DEAD_EVERY === 0)
+        for (const member of this.#pickRandom(1, 'dead')) void this.#gossipTo(member);
     }
   }
 
@@ -128,9 +134,14 @@ export class CountingMember implements MemberLike {
     };
   }
 
-  #merge(of: NodeId, { beats, hasLeft }: Count): void {
+  #merge(of: NodeId, { beats, hasLeft, isLast }: Count): void {
     const known = this.#others.get(of);
     if (known !== undefined && beats <= known.beats) return;
+    if (isLast) {
+      // Keeping the count stops an older one from passing for news later.
+      this.#others.set(of, { hasLeft, state: 'dead', movedMs: 0, ...known, beats });
+      return;
+    }
     const state = hasLeft ? 'left' : 'alive';
     this.#set(of, { beats, hasLeft, state, movedMs: performance.now() });
   }
@@ -144,10 +155,8 @@ export class CountingMember implements MemberLike {
   /** Sends all counters to a member. Returns whether this member's own counter was new there. */
   async #gossipTo(member: NodeId): Promise<boolean> {
     const { beats } = this.#own;
-    // The dead are not passed on: a newcomer would take their last count for news.
-    const known = [...this.#others].filter(([, { state }]) => state !== 'dead');
-    const counts = known.map(([of, count]) => {
-      return [of, { beats: count.beats, hasLeft: count.hasLeft }];
+    const counts = [...this.#others].map(([of, count]) => {
+      return [of, { beats: count.beats, hasLeft: count.hasLeft, isLast: count.state === 'dead' }];
     });
     const all = { ...Object.fromEntries(counts), [this.#node.id]: this.#own };
     try {

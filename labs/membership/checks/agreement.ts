@@ -1,0 +1,190 @@
+/** Waits until the running members agree on who is alive, and fails the run if that takes too long. */
+import type { Failure, NodeId } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import { AGREE_APART_MS, AGREE_MS } from '../contract.ts';
+import { callsBetween } from '../feedback/calls.ts';
+import { formatBound, formatView } from '../feedback/format.ts';
+import { type GroundTruth, isNewcomer } from './ground-truth.ts';
+import { DEATHS_AT_ONCE } from './limits.ts';
+import type { MembershipCluster } from './types.ts';
+import { isAlive, type Views } from './views.ts';
+
+/** A pair of members in which `observer` has a wrong view of `subject`. */
+interface Disagreement {
+  readonly observer: NodeId;
+  readonly subject: NodeId;
+}
+
+export class Agreement {
+  readonly #cluster: MembershipCluster;
+  readonly #truth: GroundTruth;
+  readonly #views: Views;
+  /** The members that have booted, and have not been seen to agree with a peer since. */
+  readonly #joining = new Set<NodeId>();
+  /** Counts reports and faults, so that views are compared only after a change. */
+  #version = 0;
+  /** The longest time that the members took to agree. */
+  slowestMs = 0;
+
+  constructor(cluster: MembershipCluster, truth: GroundTruth, views: Views) {
+    this.#cluster = cluster;
+    this.#truth = truth;
+    this.#views = views;
+  }
+
+  onChange(): void {
+    this.#version++;
+  }
+
+  onBoot(node: NodeId): void {
+    this.#joining.add(node);
+  }
+
+  /** The time that the contract gives the members, from now. */
+  get limitMs(): number {
+    const deathsToFind = (observer: NodeId) =>
+      this.#cluster.nodes.filter(
+        (of) => !this.#truth.isRunning(of) && this.#hasWrongView({ observer, subject: of }),
+      ).length;
+    const hasManyDeaths = this.#truth.running.some((node) => deathsToFind(node) > DEATHS_AT_ONCE);
+    return this.#truth.isPartitioned || hasManyDeaths ? AGREE_APART_MS : AGREE_MS;
+  }
+
+  /** Runs until all agree. `spentMs` of the limit have passed already. */
+  expect(limitMs = this.limitMs, spentMs = 0): void {
+    const fromMs = this.#cluster.nowMs - spentMs;
+    const observers = this.#observers();
+    let disagreement = this.#findDisagreement(observers);
+    this.#runUntil(
+      () => {
+        // Usually the same pair still disagrees, which saves comparing all others.
+        if (disagreement !== undefined && !this.#hasWrongView(disagreement))
+          disagreement = this.#findDisagreement(observers);
+        return disagreement === undefined;
+      },
+      Math.max(0, limitMs - spentMs),
+    );
+    // A member may have become stranded meanwhile.
+    disagreement &&= this.#findDisagreement(this.#observers());
+    if (disagreement !== undefined) this.#fail(disagreement, limitMs);
+    this.slowestMs = Math.max(this.slowestMs, this.#cluster.nowMs - fromMs);
+    for (const node of observers) this.#joining.delete(node);
+    this.#truth.onAgreement(observers);
+  }
+
+  /** Runs until no running member is suspected, and returns whether that has happened in time. */
+  awaitNoSuspicions(): boolean {
+    const { running } = this.#truth;
+    if (this.#observers().length < running.length) return false;
+    const isSuspected = (of: NodeId) =>
+      running.some((node) => this.#views.stateOf(node, of) === 'suspect');
+    return this.#runUntil(() => !running.some(isSuspected), AGREE_MS);
+  }
+
+  #runUntil(condition: () => boolean, withinMs: number): boolean {
+    let checkedVersion: number | undefined;
+    return this.#cluster.runUntil(() => {
+      if (checkedVersion === this.#version) return false;
+      checkedVersion = this.#version;
+      return condition();
+    }, withinMs);
+  }
+
+  /** The members that must agree: all but those in one part with a stranded member. */
+  #observers(): NodeId[] {
+    const { running } = this.#truth;
+    const stranded = running.filter((node) => this.#isStranded(node, running));
+    return running.filter((node) => !stranded.some((each) => this.#truth.isConnected(node, each)));
+  }
+
+  /**
+   * A member that has booted may wait until it reaches a peer. And a newcomer need not look for
+   * peers that have left: if all of them have, they cannot find it when they return.
+   */
+  #isStranded(node: NodeId, running: readonly NodeId[]): boolean {
+    const peers = running.filter(
+      (peer) => peer !== node && !isNewcomer(peer) && this.#truth.isConnected(node, peer),
+    );
+    if (peers.length === 0) return this.#joining.has(node);
+    const views = this.#views;
+    return peers.every(
+      (peer) => views.stateOf(node, peer) === 'left' && !views.stateOf(peer, node),
+    );
+  }
+
+  #findDisagreement(observers: readonly NodeId[]): Disagreement | undefined {
+    for (const observer of observers)
+      for (const subject of this.#cluster.nodes)
+        if (this.#hasWrongView({ observer, subject })) return { observer, subject };
+    return undefined;
+  }
+
+  #hasWrongView({ observer, subject }: Disagreement): boolean {
+    if (subject === observer || !this.#truth.isRunning(observer)) return false;
+    const isReachable = this.#truth.isReachable(observer, subject);
+    return isAlive(this.#views.stateOf(observer, subject)) !== isReachable;
+  }
+
+  #fail(disagreement: Disagreement, limitMs: number): never {
+    const { observer, subject } = disagreement;
+    const cluster = this.#cluster;
+    const state = this.#views.stateOf(observer, subject);
+    const others = this.#truth.running.filter((node) => node !== observer && node !== subject);
+    const informed = others.filter((node) => !this.#hasWrongView({ observer: node, subject }));
+    const view =
+      state === undefined
+        ? `has not heard of ${subject}`
+        : formatView({ of: subject, state }).replace('declares', 'has declared');
+    const facts = this.#truth.isConnected(observer, subject)
+      ? this.#truth.describe(subject)
+      : `${subject} is cut off from it`;
+    const comparison =
+      informed.length === 0
+        ? 'no other member knows better'
+        : `${informed.length} of ${others.length} others know better`;
+    return cluster.fail({
+      kind: 'liveness',
+      evidence: `${observer} ${view} at ${formatSeconds(cluster.nowMs)}; ${facts}; ${comparison}${cluster.describeSilence(observer)}`,
+      picture: callsBetween(cluster, observer, subject),
+      ...this.#ruleFor(disagreement, limitMs),
+    });
+  }
+
+  #ruleFor(
+    { observer, subject }: Disagreement,
+    limitMs: number,
+  ): Pick<Failure, 'ruleId' | 'rule' | 'lookAt'> {
+    const constant = limitMs === AGREE_APART_MS ? 'AGREE_APART_MS' : 'AGREE_MS';
+    const deadline = `within ${formatBound(limitMs)} (contract, ${constant})`;
+    const state = this.#views.stateOf(observer, subject);
+    if (!this.#truth.isConnected(observer, subject))
+      return {
+        ruleId: 'cut-unnoticed',
+        rule: `A member that is cut off is dead for the other parts ${deadline}`,
+        lookAt: 'what does this member wait for, and can its own part of the network provide it?',
+      };
+    if (state === undefined)
+      return {
+        ruleId: 'not-known',
+        rule: `A newcomer is known to all ${deadline}`,
+        lookAt: 'which member does a newcomer contact, and how does the news reach the others?',
+      };
+    if (!isAlive(state))
+      return {
+        ruleId: 'not-back',
+        rule: `A member that is back is alive for all others ${deadline}`,
+        lookAt: 'does it know that it is regarded as dead, and how can it refute that?',
+      };
+    if (this.#truth.hasLeft(subject))
+      return {
+        ruleId: 'leave-lost',
+        rule: `That a member has left is known to all ${deadline}`,
+        lookAt: 'which members knew that it leaves when it was switched off?',
+      };
+    return {
+      ruleId: 'not-detected',
+      rule: `A member that is gone is dead for all others ${deadline}`,
+      lookAt: 'which member finds it out first, and how does the news reach the others?',
+    };
+  }
+}

@@ -1,0 +1,143 @@
+/** The contract of the lab, from which the handout's list of rules is generated. */
+import type { SimulatedClause } from 'faultlab';
+import {
+  AGREE_APART_MS,
+  AGREE_MS,
+  DEAD_AT,
+  LEAVE_MS,
+  MESSAGES_MAX,
+  PATIENCE_MS,
+} from '../contract.ts';
+import { formatBound } from '../feedback/format.ts';
+import { groupOf } from './group.ts';
+import {
+  CRASHED_AT_LEAVE_MAX,
+  DEATHS_AT_ONCE,
+  GRADUAL,
+  LONG_SILENCE_INTERVALS,
+  RATE_WINDOW_MS,
+  RECOVERY_MS,
+  SHORT_SILENCE_INTERVALS,
+  SLOW,
+  WARM_UP_MS,
+} from './limits.ts';
+import { expectCalmMessageRate } from './message-rate.ts';
+import type { MembershipCluster, MembershipContract } from './types.ts';
+import { holdFaults } from './workload.ts';
+
+const DETECTOR = 'The detector (part A)';
+const REPORTS = 'Each report of a member, when it is made';
+const PROGRESS = 'The group';
+
+export const clauses: readonly SimulatedClause<MembershipContract>[] = [
+  {
+    id: 'no-view',
+    when: REPORTS,
+    text: 'It names a member, and one of the four states.',
+  },
+  {
+    id: 'false-death',
+    when: REPORTS,
+    text: `A member that others can reach is not declared dead. Nor is one that is silent for up to ${formatBound(PATIENCE_MS)}, and then runs for ${formatBound(RECOVERY_MS)} or longer (${formatBound(WARM_UP_MS)} after a restart).`,
+  },
+  {
+    id: 'risen',
+    when: REPORTS,
+    text: `From ${formatBound(AGREE_MS)} after a member is gone, no member reports it alive, however much later old news arrives. Members that have just started may.`,
+  },
+  {
+    id: 'false-leave',
+    when: REPORTS,
+    text: 'Only a member that has called `leave` is reported as `left`.',
+  },
+  {
+    id: 'leaver-dead',
+    when: REPORTS,
+    text: `A member that has left is not declared dead by those who were running when it left. That holds if it had been up for ${formatBound(WARM_UP_MS)} and the network is whole, also when up to ${CRASHED_AT_LEAVE_MAX} others have just crashed, or one crashes just afterwards.`,
+  },
+  {
+    id: 'needless-doubt',
+    when: REPORTS,
+    text: 'While single links are cut and no message is lost on the others, a member that others can reach is not suspected. Of any three other running members, at least one can then reach both ends of such a link.',
+  },
+  {
+    id: 'blames-others',
+    when: REPORTS,
+    text: `While each message from or to one member takes ${formatBound(SLOW.latencyMs)}, that member suspects others at most ${SLOW.suspicionsMax} times in ${formatBound(SLOW.forMs)}.`,
+  },
+  {
+    id: 'agreement',
+    when: PROGRESS,
+    rules: ['not-detected', 'not-back', 'not-known', 'leave-lost'],
+    text: `All agree within ${formatBound(AGREE_MS)} after a member crashes, restarts, joins or leaves, or the network is whole again, however long it was cut. They have ${formatBound(AGREE_APART_MS)} if a member has more than ${DEATHS_AT_ONCE} deaths to find. After a boot, the time counts from when the member can reach one of its \`peers\`.`,
+    whileFaulty: expectAgreementUnderFaults,
+    afterRecovery: expectRecovery,
+  },
+  {
+    id: 'cut-unnoticed',
+    when: PROGRESS,
+    text: `While the network is cut in parts, the members of each part agree within ${formatBound(AGREE_APART_MS)}.`,
+  },
+  {
+    id: 'leave-hangs',
+    when: PROGRESS,
+    text: `\`leave\` resolves within ${formatBound(LEAVE_MS)}, also just after any number of others have crashed.`,
+  },
+  {
+    id: 'chatty',
+    when: PROGRESS,
+    text: `While nothing changes, each member sends at most ${MESSAGES_MAX} messages a second, requests and replies, on average over ${formatBound(RATE_WINDOW_MS)} or longer.`,
+    afterRecovery: expectCalmMessageRate,
+  },
+  {
+    id: 'no-level',
+    when: DETECTOR,
+    text: 'A suspicion is a number from 0 on; `Infinity` is allowed.',
+  },
+  {
+    id: 'false-alarm',
+    when: DETECTOR,
+    text: `After a silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals, it is below ${DEAD_AT}.`,
+  },
+  {
+    id: 'overlooked',
+    when: DETECTOR,
+    text: `After a silence of ${LONG_SILENCE_INTERVALS} usual intervals, it is at least ${DEAD_AT}.`,
+  },
+  {
+    id: 'suspicion-falls',
+    when: DETECTOR,
+    text: 'It does not fall while the heart is silent.',
+  },
+  {
+    id: 'asking-changes',
+    when: DETECTOR,
+    text: 'Asking for it does not change it.',
+  },
+  {
+    id: 'no-degrees',
+    when: DETECTOR,
+    text: `When a heart that beats every ${GRADUAL.intervalMs} ms falls silent, it is above 1 at least ${GRADUAL.riseMs} ms before it reaches ${DEAD_AT}.`,
+  },
+];
+
+function expectAgreementUnderFaults(cluster: MembershipCluster): void {
+  holdFaults(cluster);
+  groupOf(cluster).expectStableAgreement();
+}
+
+/** Ends the faults of the workload step by step, so that each step has to end in agreement. */
+function expectRecovery(cluster: MembershipCluster): void {
+  const group = groupOf(cluster);
+  expectAgreementUnderFaults(cluster);
+  const paused = cluster.nodes.filter((node) => cluster.isPaused(node));
+  if (paused.length > 0 || group.truth.isPartitioned) {
+    group.switchOffLeavers();
+    for (const node of paused) group.resume(node);
+    group.heal();
+    group.expectStableAgreement();
+  }
+  group.switchOffLeavers();
+  group.expectJoined(...cluster.nodes);
+  group.expectCrashDetected(cluster.draw.pick(cluster.nodes));
+}

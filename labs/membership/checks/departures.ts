@@ -1,0 +1,159 @@
+/**
+ * Tracks the calls of `leave`: whether each resolves in time, and which members must have heard of
+ * it. Those are its witnesses, and may not declare the member dead.
+ */
+import type { NodeId } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import { LEAVE_MS, type MemberState } from '../contract.ts';
+import { formatBound } from '../feedback/format.ts';
+import type { GroundTruth } from './ground-truth.ts';
+import { CRASHED_AT_LEAVE_MAX, WARM_UP_MS } from './limits.ts';
+import type { MembershipCluster } from './types.ts';
+
+/** What one member thinks of another; undefined if it has never heard of it. */
+export type StateOf = (observer: NodeId, of: NodeId) => MemberState | undefined;
+
+interface Departure {
+  readonly witnesses: Set<NodeId>;
+  /** Unset once `leave` has resolved, or its member was crashed or paused before that. */
+  isDue: boolean;
+  hasResolved: boolean;
+  /** The members that fell silent while the news was on its way. */
+  readonly lostMembers: Set<NodeId>;
+}
+
+export class Departures {
+  readonly #cluster: MembershipCluster;
+  readonly #truth: GroundTruth;
+  readonly #stateOf: StateOf;
+  /** The members that have called `leave` since their last boot. */
+  readonly #current = new Map<NodeId, Departure>();
+  readonly #everLeft = new Set<NodeId>();
+  /** The members that have called `leave`, and are not yet known to be back. */
+  readonly #unrefuted = new Set<NodeId>();
+
+  constructor(cluster: MembershipCluster, truth: GroundTruth, stateOf: StateOf) {
+    this.#cluster = cluster;
+    this.#truth = truth;
+    this.#stateOf = stateOf;
+  }
+
+  /** Calls `leave` without letting time pass, and `onLeft` when it has resolved. */
+  begin(node: NodeId, onLeft: () => void): void {
+    const cluster = this.#cluster;
+    const departure: Departure = {
+      witnesses: new Set(this.#witnessesOf(node)),
+      isDue: true,
+      hasResolved: false,
+      lostMembers: new Set(),
+    };
+    this.#current.set(node, departure);
+    this.#everLeft.add(node);
+    this.#unrefuted.add(node);
+    const call = `leave of ${node} was called at ${formatSeconds(cluster.nowMs)}`;
+    const fail = (outcome: string, lookAt: string) =>
+      cluster.fail({
+        kind: 'liveness',
+        ruleId: 'leave-hangs',
+        rule: `After ${formatBound(LEAVE_MS)}, leave has resolved (contract, LEAVE_MS)`,
+        evidence: `${call}, and ${outcome}`,
+        lookAt,
+      });
+    cluster.note(`${node} calls leave`);
+    cluster.request(node, 'leave', [], (outcome) => {
+      if (!outcome.ok)
+        fail(`was rejected with ${outcome.error}${outcome.where}`, 'which error is not caught?');
+      departure.isDue = false;
+      departure.hasResolved = true;
+      this.#truth.onLeft(node);
+      onLeft();
+    });
+    // The extra millisecond lets a timer of exactly LEAVE_MS fire first.
+    cluster.after(LEAVE_MS + 1, () => {
+      if (departure.isDue)
+        fail('has not resolved', 'for what does it wait, and does that always come?');
+    });
+  }
+
+  /** A member that the group does not know in its present life cannot make itself heard. */
+  #witnessesOf(node: NodeId): NodeId[] {
+    const truth = this.#truth;
+    const others = truth.running.filter((other) => other !== node && !this.#current.has(other));
+    const goneCount = this.#cluster.nodes.filter(
+      (other) => truth.uptimeMs(other) >= 0 && other !== node && !others.includes(other),
+    ).length;
+    const isWarm = (member: NodeId) =>
+      truth.uptimeMs(member) >= Math.min(WARM_UP_MS, this.#cluster.nowMs);
+    const objections: readonly unknown[] = truth.hasDeadNews(node)
+      ? ['suspect', 'dead', 'left']
+      : [];
+    const isAccepted = !others.some((other) => objections.includes(this.#stateOf(other, node)));
+    if (!isWarm(node) || !isAccepted || truth.isPartitioned || goneCount > CRASHED_AT_LEAVE_MAX)
+      return [];
+    return others.filter((other) => isWarm(other) && this.#stateOf(node, other) === 'alive');
+  }
+
+  onBoot(node: NodeId): void {
+    if (this.#current.delete(node)) this.#truth.onRejoin(node);
+    for (const { witnesses } of this.#current.values()) witnesses.delete(node);
+  }
+
+  /** A member has crashed, or is paused. */
+  onSilent(node: NodeId): void {
+    const own = this.#current.get(node);
+    if (own !== undefined && !own.hasResolved) {
+      own.isDue = false;
+      own.witnesses.clear();
+    }
+    for (const [leaver, departure] of this.#current) {
+      if (leaver === node) continue;
+      // The news must survive the loss of one member, but not that of all who were told.
+      if (departure.lostMembers.add(node).size > 1) this.#keepInformedWitnesses(leaver, departure);
+    }
+  }
+
+  /** A member has been paused for so long that the news may have passed it by. */
+  onLongPause(node: NodeId): void {
+    for (const [leaver, { witnesses }] of this.#current)
+      if (this.#stateOf(node, leaver) !== 'left') witnesses.delete(node);
+  }
+
+  onPartition(): void {
+    for (const [leaver, departure] of this.#current) this.#keepInformedWitnesses(leaver, departure);
+  }
+
+  /** All agree, and no running member is suspected. */
+  onSettled(): void {
+    for (const node of this.#truth.running) this.#unrefuted.delete(node);
+  }
+
+  #keepInformedWitnesses(leaver: NodeId, { witnesses }: Departure): void {
+    for (const witness of witnesses)
+      if (this.#stateOf(witness, leaver) !== 'left') witnesses.delete(witness);
+  }
+
+  /** Whether the member has called `leave` since its last boot. */
+  isLeaving(node: NodeId): boolean {
+    return this.#current.has(node);
+  }
+
+  /** Whether a call of `leave` is still running, and must resolve. */
+  get areDue(): boolean {
+    return [...this.#current.values()].some(({ isDue }) => isDue);
+  }
+
+  isWitness(observer: NodeId, leaver: NodeId): boolean {
+    return this.#current.get(leaver)?.witnesses.has(observer) ?? false;
+  }
+
+  /** Whether `observer` may report that `subject` has left: it has, or that is old news. */
+  mayHaveLeft(observer: NodeId, subject: NodeId): boolean {
+    if (!this.#everLeft.has(subject)) return false;
+    if (this.#truth.isDeadNewsExcused(observer, subject) || this.isLeaving(subject)) return true;
+    return this.#unrefuted.has(subject) && !this.#truth.isReachable(observer, subject);
+  }
+
+  hasEverLeft(node: NodeId): boolean {
+    return this.#everLeft.has(node);
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * The groups and faults under which members must keep the contract. The contract allows pauses,
+ * partitions and loss only in certain shapes, and the checks must know when they begin. So these
+ * are drawn as events of the workload, and not as faults of the grader's nemesis.
+ */
+import type { Envelope } from 'faultlab';
+import { PATIENCE_MS } from '../contract.ts';
+
+export const FAULT_EVENTS = [
+  'a member is paused',
+  'the network is cut in parts',
+  'a tenth of all messages is lost',
+] as const;
+const MEMBERSHIP_EVENTS = ['a member leaves', 'a member joins or returns'] as const;
+
+export type GroupEvent = {
+  readonly event: (typeof FAULT_EVENTS)[number] | (typeof MEMBERSHIP_EVENTS)[number];
+  /** How long a fault lasts, or a member that has left runs on. */
+  readonly forMs: number;
+};
+
+type Sizes = Envelope['sizes'];
+
+export const FIXED_GROUPS: Sizes = [3, 5, 2, 4, 8];
+export const CHANGING_GROUPS: Sizes = [
+  { n: 3, j: 2 },
+  { n: 5, j: 3 },
+  { n: 2, j: 1 },
+  { n: 4, j: 2 },
+];
+export const LARGE_GROUPS: Sizes = [32, { n: 8, j: 56 }];
+
+export const envelope: Envelope<GroupEvent> = {
+  sizes: [...FIXED_GROUPS, ...CHANGING_GROUPS, ...LARGE_GROUPS],
+  roles: { n: 'initial member', j: 'newcomer' },
+  faults: { crash: {}, powerFailure: {}, duplication: { maxMs: 300 } },
+  longestFaultMs: 20_000,
+  inputs: {
+    event: [...FAULT_EVENTS, 'a member is paused', ...MEMBERSHIP_EVENTS, ...MEMBERSHIP_EVENTS],
+    forMs: [0, PATIENCE_MS, PATIENCE_MS, 3000, 5000, 8000, 20_000],
+  },
+  inputLabels: { event: 'At any time' },
+};

@@ -1,0 +1,33 @@
+/** The limits that the handout states and contract.ts does not export. */
+
+// ── The detector ─────────────────────────────────────────────────────────────────────────────────
+
+export const INTERVAL_MS = { min: 100, max: 1500 } as const;
+/** A silence shorter than this many intervals is no failure: two heartbeats may be lost. */
+export const SHORT_SILENCE_INTERVALS = 3;
+/** A silence of at least this many intervals must count as a failure. */
+export const LONG_SILENCE_INTERVALS = 40;
+/** A detector must have learnt a sender's interval after this many heartbeats. */
+export const WARM_UP_HEARTBEATS = 10;
+/** It must have adapted to a changed interval after this many heartbeats. */
+export const ADAPTATION_HEARTBEATS = 60;
+/** The interval that a detector may assume until it has learnt the real one. */
+export const ASSUMED_INTERVAL_MS = 1000;
+/** At this interval, the suspicion takes at least `riseMs` from 1 to its threshold. */
+export const GRADUAL = { intervalMs: 500, riseMs: 200 } as const;
+
+// ── Members ──────────────────────────────────────────────────────────────────────────────────────
+
+/** A member that runs for this long between two pauses has had its chance to refute a suspicion. */
+export const RECOVERY_MS = 1000;
+/** The same after a boot or a partition, when a member must first learn what others know of it. */
+export const WARM_UP_MS = 1500;
+/** A member that has more deaths than this to find gets `AGREE_APART_MS` for them. */
+export const DEATHS_AT_ONCE = 2;
+/** A member that leaves must find the running ones among so many that have crashed. */
+export const CRASHED_AT_LEAVE_MAX = 5;
+export const LOSS_CHANCE = 0.1;
+/** The shortest time over which the message rate is averaged. */
+export const RATE_WINDOW_MS = 2000;
+/** A slow member: the latency of its messages, and how often it may suspect others in that time. */
+export const SLOW = { latencyMs: 300, suspicionsMax: 10, forMs: 20_000 } as const;

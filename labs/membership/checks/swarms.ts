@@ -1,0 +1,74 @@
+/** Random runs that draw from the envelope: for the hunts, and for the last scenarios of B and C. */
+import { type SwarmOptions, swarm } from 'faultlab';
+import { clauses } from './clauses.ts';
+import {
+  CHANGING_GROUPS,
+  envelope,
+  FAULT_EVENTS,
+  FIXED_GROUPS,
+  type GroupEvent,
+  LARGE_GROUPS,
+} from './envelope.ts';
+import { groupOf } from './group.ts';
+import type { MembershipContract } from './types.ts';
+import { beginEvent, holdFaults, prepareGroup } from './workload.ts';
+
+const options: SwarmOptions<MembershipContract, GroupEvent> = {
+  envelope,
+  clauses,
+  prepare: prepareGroup,
+  operate: beginEvent,
+  // A suspicion takes seconds to end, so events must be seconds apart to meet each of its phases.
+  scale: {
+    startMs: [1000, 2000],
+    busyMs: [2000, 8000, 20_000],
+    operations: [2, 4, 8, 12],
+    faults: [0, 1, 2, 4],
+  },
+};
+
+const lookAt = 'which faults are left in the shrunk run, and what has each of them changed?';
+
+/** No member joins or leaves. */
+export const fixedGroupSwarm = {
+  lookAt,
+  ...swarm({
+    ...options,
+    envelope: {
+      ...envelope,
+      sizes: FIXED_GROUPS,
+      inputs: { ...envelope.inputs, event: [...FAULT_EVENTS, 'a member is paused'] },
+    },
+  }),
+};
+
+export const changingGroupSwarm = {
+  lookAt,
+  ...swarm({ ...options, envelope: { ...envelope, sizes: CHANGING_GROUPS } }),
+};
+
+/** A large group has events for only half a minute, so it gets few changes and one check. */
+export const largeGroupSwarm = {
+  lookAt,
+  ...swarm<MembershipContract, GroupEvent>({
+    envelope: {
+      ...envelope,
+      sizes: LARGE_GROUPS,
+      faults: { crash: {} },
+      longestFaultMs: 3000,
+      inputs: { event: ['a member is paused', 'a member leaves'], forMs: [0, 1200, 3000] },
+    },
+    clauses: clauses
+      .filter(({ id }) => id === 'agreement')
+      .map(({ id, text }) => ({
+        id,
+        text,
+        afterRecovery(cluster) {
+          holdFaults(cluster);
+          groupOf(cluster).expectAgreement();
+        },
+      })),
+    operate: beginEvent,
+    scale: { startMs: [6000], busyMs: [2000], operations: [1, 3], faults: [1, 2] },
+  }),
+};

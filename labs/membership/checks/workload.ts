@@ -1,0 +1,79 @@
+/** The events of the envelope, as the swarm performs them. */
+import { type Draw, endAfter, endFaults, type NodeId } from 'faultlab';
+import type { GroupEvent } from './envelope.ts';
+import { isNewcomer } from './ground-truth.ts';
+import { groupOf } from './group.ts';
+import { LOSS_CHANCE } from './limits.ts';
+import type { MembershipCluster } from './types.ts';
+
+const DAY_MS = 86_400_000;
+
+/** Holds the newcomers back, and sets the wall clock of each member that restarts. */
+export function prepareGroup(cluster: MembershipCluster): void {
+  groupOf(cluster).holdBackNewcomers();
+  const booted = new Set<NodeId>();
+  cluster.onBoot((node) => {
+    if (booted.has(node) && cluster.seed % 3 === 0)
+      cluster.jumpClock(node, cluster.draw.pick([-DAY_MS, DAY_MS]));
+    booted.add(node);
+  });
+}
+
+/** Begins an event, and returns the member that it concerns. */
+export function beginEvent(
+  cluster: MembershipCluster,
+  { event, forMs }: GroupEvent,
+  draw: Draw,
+): NodeId | undefined {
+  const group = groupOf(cluster);
+  // The order is drawn from all members, so that shrinking other steps away seldom changes it.
+  const members = draw.shuffle(cluster.nodes);
+  switch (event) {
+    case 'a member is paused': {
+      const node = members.find((member) => group.truth.isRunning(member));
+      if (node !== undefined) group.schedulePause(node, forMs);
+      return node;
+    }
+    case 'the network is cut in parts': {
+      const cuts = [0, draw.int(1, members.length - 1), members.length];
+      if (draw.chance(0.3)) cuts.push(draw.int(1, members.length - 1));
+      const ends = [...new Set(cuts)].sort((a, b) => a - b);
+      group.partition(...ends.slice(1).map((end, i) => members.slice(ends[i], end)));
+      endAfter(cluster, forMs, () => group.heal());
+      return members[0];
+    }
+    case 'a tenth of all messages is lost':
+      setLossy(cluster, true);
+      endAfter(cluster, forMs, () => setLossy(cluster, false));
+      return undefined;
+    case 'a member leaves': {
+      const node = members.find((member) => group.canLeave(member));
+      if (node !== undefined) group.scheduleLeave(node, draw.chance(0.7) ? 0 : forMs);
+      return node;
+    }
+    case 'a member joins or returns': {
+      const down = members.filter((member) => !cluster.isUp(member));
+      const node = down.find((member) => isNewcomer(member) || draw.chance(0.5)) ?? down[0];
+      if (node !== undefined) cluster.restart(node);
+      return node;
+    }
+  }
+}
+
+/** Ends the loss of messages, and lets the present pauses and the partition persist. */
+export function holdFaults(cluster: MembershipCluster): void {
+  endFaults(cluster);
+  setLossy(cluster, false);
+  const group = groupOf(cluster);
+  const paused = cluster.nodes.filter((node) => cluster.isPaused(node));
+  if (paused.length > 0) cluster.note(`the pause of ${paused.join(', ')} goes on`);
+  if (group.truth.isPartitioned) cluster.note('the partition goes on');
+  group.awaitDepartures();
+}
+
+/** Only a change is made, as each becomes a line of the story. */
+function setLossy(cluster: MembershipCluster, isLossy: boolean): void {
+  const network = cluster.state('loss', () => ({ isLossy: false }));
+  if (network.isLossy !== isLossy) cluster.network({ dropChance: isLossy ? LOSS_CHANCE : 0 });
+  network.isLossy = isLossy;
+}

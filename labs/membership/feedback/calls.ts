@@ -1,0 +1,57 @@
+/** Pictures of the calls that concern one member, or that make up one member's message rate. */
+import type { NodeId } from 'faultlab';
+import { callsOf, formatTimestamp, lastCalls } from '../../kit/calls.ts';
+import type { MembershipCluster } from '../checks/types.ts';
+
+/** Students choose their message formats, so a member can only be found in them by its name. */
+const mentions = (value: unknown, member: NodeId) =>
+  JSON.stringify(value ?? null).includes(`"${member}"`);
+
+/** Reduces the lists and tables in a message to their entries about one member. */
+export const filterToMember =
+  (member: NodeId) =>
+  (value: unknown): unknown =>
+    JSON.parse(JSON.stringify(value ?? null), (_field, part) => {
+      if (Array.isArray(part))
+        return part.includes(member) ? part : part.filter((item) => mentions(item, member));
+      return part?.[member] === undefined ? part : { [member]: part[member] };
+    });
+
+/** The last calls between a member and an observer that is wrong about it. */
+export function callsBetween(cluster: MembershipCluster, observer: NodeId, of: NodeId): string[] {
+  const both = [observer, of];
+  return lastCalls(cluster, {
+    title: `between ${observer} and ${of} (of lists, what is about ${of})`,
+    pick: ({ from, to }) => both.includes(from) && both.includes(to),
+    gist: filterToMember(of),
+    rowsMax: 4,
+  });
+}
+
+/** The last calls with which an observer has tried to reach a member. */
+export function callsAbout(cluster: MembershipCluster, observer: NodeId, of: NodeId): string[] {
+  return lastCalls(cluster, {
+    title: `of ${observer} to or about ${of}`,
+    pick: ({ from, to, args }) => from === observer && (to === of || mentions(args, of)),
+    gist: filterToMember(of),
+    rowsMax: 3,
+  });
+}
+
+/** The requests that a member has sent and received since `sinceMs`, counted by method. */
+export function trafficOf(cluster: MembershipCluster, node: NodeId, sinceMs: number): string[] {
+  const calls = callsOf(cluster).filter(({ atMs }) => atMs >= sinceMs);
+  const rows = (['from', 'to'] as const).flatMap((side) => {
+    const own = calls.filter((call) => call[side] === node);
+    return [...new Set(own.map(({ method }) => method))].map((method) => {
+      const group = own.filter((call) => call.method === method);
+      const partners = new Set(group.map(({ from, to }) => (side === 'from' ? to : from))).size;
+      const [first, last] = [group[0], group.at(-1)].map((call) =>
+        formatTimestamp(call?.atMs ?? 0),
+      );
+      const what = side === 'from' ? `requests ${method} to` : `replies to ${method} of`;
+      return `  ${first}–${last} ${group.length} ${what} ${partners} member${partners === 1 ? '' : 's'}`;
+    });
+  });
+  return rows.length === 0 ? [] : [`What ${node} has sent:`, ...rows];
+}

@@ -1,0 +1,112 @@
+/** Part B at the limits of the contract: the smallest groups, the worst cuts, the longest waits. */
+import type { NodeId, Scenario } from 'faultlab';
+import { crashAll, restartAll } from '../../kit/faults.ts';
+import { groupOf } from '../checks/group.ts';
+import { expectCalmMessageRate } from '../checks/message-rate.ts';
+import { SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { fixedGroupSwarm } from '../checks/swarms.ts';
+import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
+
+export const limits: readonly Scenario<MembershipContract>[] = [
+  {
+    id: 'B11',
+    title: 'in a group of two to four, any members may crash and restart, again and again',
+    points: 3,
+    nodes: 2,
+    sizes: [2, 3, 4],
+    seeds: SCRIPTED,
+    lookAt: 'what does a member do that has nobody to ask, and what is left of earlier crashes?',
+    run: runSmallGroup,
+  },
+  {
+    id: 'B12',
+    title: 'a member is not suspected when two of three others cannot reach it either',
+    points: 2,
+    nodes: 7,
+    sizes: [7, 8, 7],
+    seeds: SCRIPTED,
+    lookAt: 'which members were asked to try, and were they three different, running ones?',
+    run: runWorstCuts,
+  },
+  {
+    id: 'B13',
+    title: 'the parts of a network that was cut for minutes find each other again',
+    points: 2,
+    nodes: 4,
+    sizes: [4, 2, 3],
+    seeds: SCRIPTED,
+    lookAt: 'for how long, and how often, does a member try to reach one that it regards as dead?',
+    run(cluster) {
+      const group = groupOf(cluster);
+      const half = Math.floor(cluster.nodes.length / 2);
+      cluster.run(1000);
+      group.partition(cluster.nodes.slice(0, half), cluster.nodes.slice(half));
+      group.expectAgreement();
+      // The smaller the group, the longer a cut fits into the events of a run.
+      cluster.run(640_000 / cluster.nodes.length);
+      expectCalmMessageRate(cluster);
+      group.heal();
+      group.expectStableAgreement();
+      group.expectCrashDetected(cluster.ids.n1);
+      expectCalmMessageRate(cluster);
+    },
+  },
+  {
+    id: 'B14',
+    title: 'under any mix of faults, only the dead are declared dead, and all agree',
+    points: 3,
+    seeds: SWARM,
+    ...fixedGroupSwarm,
+  },
+];
+
+function runSmallGroup(cluster: MembershipCluster): void {
+  const group = groupOf(cluster);
+  const { n1 } = cluster.ids;
+  cluster.run(1000);
+  // Each member has its turn, and one has so many that its counters need a second digit.
+  for (const node of [...cluster.nodes, ...Array.from({ length: 11 }, () => n1)]) {
+    group.expectCrashDetected(node);
+    group.expectJoined(node);
+  }
+  // A member that uses its disk crashes in the middle of a write.
+  for (const unsynced of ['torn', 'lose'] as const) {
+    group.expectCrashDetected(n1);
+    cluster.onCrash(n1, unsynced);
+    cluster.crashAt(n1, 'write', 1);
+    cluster.restart(n1);
+    cluster.runUntil(() => !cluster.isUp(n1), 2000);
+    cluster.disarm(n1);
+    group.expectJoined(n1);
+  }
+  const others = cluster.nodes.slice(1);
+  group.expectCrashDetected(...others);
+  group.expectJoined(...others);
+  // After a power failure, n1 stays down: nobody has ever heard from it in this life.
+  crashAll(cluster);
+  restartAll(cluster, others);
+  group.expectStableAgreement();
+  group.expectJoined(n1);
+  group.expectCrashDetected(n1);
+  expectCalmMessageRate(cluster);
+}
+
+/** Seven members run. Three of them are cut off from a fourth, which leaves three that can help. */
+function runWorstCuts(cluster: MembershipCluster): void {
+  const group = groupOf(cluster);
+  // Members that take their helpers in the order of `peers` meet the cut ones first.
+  const members: readonly NodeId[] =
+    cluster.seed % 2 === 1 ? cluster.nodes : cluster.draw.shuffle(cluster.nodes);
+  const [center = '', ...others] = members.slice(0, 7);
+  const cutOff = others.slice(0, 3);
+  cluster.network({ tailChance: 0 });
+  cluster.run(1000);
+  group.expectCrashDetected(...members.slice(7));
+  group.awaitNoSuspicions();
+  cluster.run(3000);
+  group.views.isNetworkReliable = true;
+  cluster.cut(cutOff, center);
+  if (cluster.seed % 3 !== 0) cluster.cut(center, cutOff);
+  cluster.run(40_000);
+  group.expectCrashDetected(center);
+}

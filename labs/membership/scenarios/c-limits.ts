@@ -1,0 +1,145 @@
+/** Part C at the limits of the contract: leaving and joining amid crashes, and very old news. */
+import type { NodeId, Scenario } from 'faultlab';
+import { crashAll, cutBetween } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { isNewcomer } from '../checks/ground-truth.ts';
+import { groupOf } from '../checks/group.ts';
+import { CRASHED_AT_LEAVE_MAX, LOSS_CHANCE } from '../checks/limits.ts';
+import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { changingGroupSwarm } from '../checks/swarms.ts';
+import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
+import { AGREE_MS } from '../contract.ts';
+
+export const limits: readonly Scenario<MembershipContract>[] = [
+  {
+    id: 'C9',
+    title: 'a member that leaves amid crashes or loss is not declared dead',
+    points: 2,
+    nodes: CRASHED_AT_LEAVE_MAX + 2,
+    seeds: RANDOM,
+    lookAt: 'which running members had confirmed the news when leave resolved?',
+    run: runLeavingAmidFaults,
+  },
+  {
+    id: 'C10',
+    title: 'old news does not bring a member back for those who started after it was gone',
+    points: 2,
+    nodes: { n: 4, j: 3 },
+    seeds: SCRIPTED,
+    lookAt:
+      'what does a member that starts learn about those that are gone, and does it keep that?',
+    run: runOldNews,
+  },
+  {
+    id: 'C11',
+    title: 'newcomers join while their peers crash, and are members like all others',
+    points: 2,
+    nodes: { n: 5, j: 3 },
+    seeds: SCRIPTED,
+    lookAt: 'on which single member, or single message, does the joining depend?',
+    run: runJoiningAmidFaults,
+  },
+  {
+    id: 'C12',
+    title: 'while members come and go under any mix of faults, the contract holds',
+    points: 2,
+    seeds: SWARM,
+    ...changingGroupSwarm,
+  },
+];
+
+function runLeavingAmidFaults(cluster: MembershipCluster): void {
+  const group = groupOf(cluster);
+  const { draw, nodes } = cluster;
+  const expectLeftAndBack = () => {
+    group.expectAgreement();
+    group.expectJoined(...nodes);
+  };
+  cluster.run(2000);
+  // All but one of the others have crashed.
+  for (let round = 1; round <= 4; round++) {
+    const [leaver = '', ...others] = draw.shuffle(nodes);
+    crashAll(cluster, others.slice(1));
+    group.leave(leaver);
+    expectLeftAndBack();
+  }
+  // The first member that has heard of it crashes.
+  const leaver = draw.pick(nodes);
+  let informed: NodeId | undefined;
+  cluster.onEmit((node, name, value) => {
+    if (name === 'view' && value.of === leaver && value.state === 'left') informed ??= node;
+  });
+  group.leave(leaver);
+  if (informed !== undefined) cluster.crash(informed);
+  expectLeftAndBack();
+  // Messages are lost.
+  cluster.network({ dropChance: LOSS_CHANCE });
+  for (const node of draw.shuffle(nodes).slice(0, 2)) {
+    group.leave(node);
+    group.expectAgreement();
+  }
+  cluster.network({ dropChance: 0 });
+  expectLeftAndBack();
+  // Nobody is left to answer.
+  crashAll(cluster, without(nodes, leaver));
+  group.leave(leaver);
+}
+
+/** n4 sleeps while j1 crashes, j2 leaves and the others start anew. Then it spreads its news. */
+function runOldNews(cluster: MembershipCluster): void {
+  const { n1, n2, n3, n4, j1, j2, j3 } = cluster.ids;
+  const group = groupOf(cluster);
+  group.holdBackNewcomers();
+  cluster.run(1000);
+  cluster.restart(j1);
+  cluster.restart(j2);
+  // n4 is paused as soon as it knows both, so that it has not yet passed that news on.
+  cluster.runUntil(() => [j1, j2].every((j) => group.views.stateOf(n4, j) === 'alive'), AGREE_MS);
+  group.pause(n4);
+  // No later news about them may wait for n4 alone.
+  cluster.cut(without(cluster.nodes, n4), n4);
+  group.expectStableAgreement();
+  cluster.crash(j1);
+  group.leave(j2);
+  group.expectStableAgreement();
+  for (const node of [n1, n2, j3]) {
+    cluster.crash(node);
+    group.expectJoined(node);
+  }
+  // Many systems forget a member that is gone after half a minute or a minute.
+  cluster.run(cluster.seed % 3 === 0 ? 130_000 : AGREE_MS);
+  cluster.heal();
+  // n3 has seen both go, and would correct n4 at once.
+  cutBetween(cluster, [n3], [n4]);
+  cluster.after(2000, () => cluster.heal());
+  group.resume(n4);
+  group.expectStableAgreement();
+}
+
+function runJoiningAmidFaults(cluster: MembershipCluster): void {
+  const { j1, j2, j3 } = cluster.ids;
+  const group = groupOf(cluster);
+  const peers = cluster.nodes.filter((node) => !isNewcomer(node));
+  group.holdBackNewcomers();
+  cluster.run(1000);
+  // Only two peers answer. The others then restart, and must learn of the newcomer.
+  const crashed = (cluster.seed % 2 === 1 ? peers : cluster.draw.shuffle(peers)).slice(0, -2);
+  group.expectCrashDetected(...crashed);
+  group.expectJoined(j1);
+  group.expectJoined(...crashed);
+  // Two newcomers join at once, and the first member that hears of one of them crashes.
+  cluster.restart(j2);
+  cluster.restart(j3);
+  const findContact = () => peers.find((peer) => group.views.stateOf(peer, j2) === 'alive');
+  cluster.runUntil(() => findContact() !== undefined, AGREE_MS);
+  const contact = findContact();
+  group.expectCrashDetected(...(contact === undefined ? [] : [contact]));
+  group.expectJoined(...peers);
+  // A newcomer restarts before anybody misses it, so that there is no news about anybody.
+  cluster.run(AGREE_MS);
+  cluster.crash(j1);
+  group.expectJoined(j1);
+  // The newcomers go on without any of their peers.
+  group.expectCrashDetected(...peers);
+  group.expectCrashDetected(j2);
+}
