@@ -34,8 +34,9 @@ export function monotonicApply(
     onBoot(node) {
       lastApplied.set(node, 0);
     },
-    onState(node, state, context) {
-      const { applied = 0 } = (state ?? {}) as Partial<ReplicaState>;
+    // Every step of a state machine is an output. `onState` would cost an `inspect()` per event.
+    onEmit(node, _name, output, context) {
+      const { index: applied } = output as { readonly index: number };
       const before = lastApplied.get(node) ?? 0;
       lastApplied.set(node, applied);
       if (applied >= before) return;

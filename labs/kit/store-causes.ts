@@ -1,24 +1,27 @@
 /**
- * Chooses the question to ask when a store on Raft has given a wrong answer. The cause may lie in
+ * Finds the first wrong step of a store on Raft that has given a wrong answer. The cause may lie in
  * the client, the handler, `apply` or snapshots; the requests of the operations and their log
  * entries tell these apart.
  */
+import type { NodeId } from 'faultlab';
 import { between, type Exchange } from './exchanges.ts';
-import {
-  type AppliedStep,
-  type ClientCall,
-  containsRequest,
-  hasEffect,
-  isAccepted,
-  isOk,
-  requestIn,
-  type StoreTrace,
-} from './store-trace.ts';
+import { containsRequest, isAccepted, isOk, requestIn } from './store-requests.ts';
+import { type AppliedStep, type ClientCall, hasEffect, type StoreTrace } from './store-trace.ts';
 
-type Cause = (store: StoreTrace, call: ClientCall) => string | undefined;
+/** A step that looks wrong, with the question that it raises. */
+interface Suspicion {
+  readonly atMs: number;
+  readonly lookAt: string;
+}
 
-const seqOf = ({ args }: Exchange) => requestIn(args)?.seq;
-const kindOf = (value: unknown) => requestIn(value)?.operation.kind;
+type Cause = (store: StoreTrace, call: ClientCall) => Suspicion | undefined;
+
+const WRITES = new Set(['put', 'append', 'cas']);
+
+const seqOf = ({ args }: Exchange) => requestIn(args)?.seq ?? Number.NaN;
+const kindOf = (value: unknown) => requestIn(value)?.operation.kind ?? '';
+const resultOf = (exchange: Exchange | undefined) =>
+  JSON.stringify((exchange?.reply?.body as { result?: unknown } | undefined)?.result);
 /** Whether an entry is internal (a configuration, a migration step) and not a client request. */
 const isInternalStep = (step: AppliedStep) => Boolean(step.command) && !requestIn(step.command);
 
@@ -27,31 +30,47 @@ const acceptedRequests = (store: StoreTrace, call: ClientCall) =>
     .requestsOf(call)
     .filter((request) => isAccepted(request) && kindOf(request.args) === call.method);
 
-/** Detects a client that resolves without an ok, or numbers its requests wrongly. */
-const clientBug: Cause = (store, call) => {
-  const { client, method } = call;
-  if (!Number.isFinite(call.returnAtMs)) return undefined;
+/** Detects a client that resolves without an ok, or sends something other than it was asked. */
+const wrongRequests: Cause = (store, call) => {
+  const { client, method, returnAtMs } = call;
   const requests = store.requestsOf(call);
-  if (!requests.some((request) => isOk(request) && !request.isLost))
-    return `no server has said ok to this ${method}: what makes the client resolve it?`;
-  const kinds = [...new Set(requests.filter(isAccepted).map(({ args }) => kindOf(args)))];
-  if (kinds.some((kind) => kind !== method))
-    return `for one ${method} ${client} has sent ${kinds.join(' and ')}: what can happen between two requests of the client?`;
-  const accepted = acceptedRequests(store, call);
-  const seqs = [...new Set(accepted.map(seqOf))];
-  if (method === 'get') return undefined;
-  if (seqs.length > 1)
-    return `one ${method} was sent as #${seqs[0]} and as #${seqs[1]}: when does the client take a new number?`;
-  const isReused = store.exchanges.some(
-    (exchange) =>
-      exchange.from === client &&
-      exchange.atMs < call.atMs &&
-      isAccepted(exchange) &&
-      seqOf(exchange) === seqs[0],
+  const usesOwnRpcs = requests.some(({ args }) => requestIn(args) === undefined);
+  if (!Number.isFinite(returnAtMs) || usesOwnRpcs) return undefined;
+  if (!store.hasHeardOk(call)) {
+    const lookAt = `no server has said ok to this ${method}: what makes the client resolve it?`;
+    return { atMs: returnAtMs, lookAt };
+  }
+  const accepted = requests.filter(isAccepted);
+  const stranger = accepted.find(({ args }) => kindOf(args) !== method);
+  const kinds = [...new Set(accepted.map(({ args }) => kindOf(args)))].join(' and ');
+  return (
+    stranger && {
+      atMs: stranger.atMs,
+      lookAt: `for one ${method} ${client} has sent ${kinds}: what can happen between two requests of the client?`,
+    }
   );
-  return isReused
-    ? `#${seqs[0]} was also the number of an earlier operation: when does the client take a new number?`
-    : undefined;
+};
+
+/** Detects a write whose number changes between attempts, or is not above the client's last. */
+const wrongNumber: Cause = (store, call) => {
+  const [first, ...retries] = acceptedRequests(store, call);
+  if (call.method === 'get' || first === undefined) return undefined;
+  const seq = seqOf(first);
+  const renumbered = retries.find((retry) => seqOf(retry) !== seq);
+  if (renumbered !== undefined)
+    return {
+      atMs: renumbered.atMs,
+      lookAt: `one ${call.method} was sent as #${seq} and as #${seqOf(renumbered)}: when does the client take a new number?`,
+    };
+  const previous = store.exchanges.findLast(
+    ({ from, to, atMs, args }) =>
+      from === call.client && to[0] === first.to[0] && atMs < call.atMs && WRITES.has(kindOf(args)),
+  );
+  if (previous === undefined || !(seq <= seqOf(previous))) return undefined;
+  return {
+    atMs: first.atMs,
+    lookAt: `this ${call.method} is #${seq}, and an earlier operation was #${seqOf(previous)}: where does the client take a new number from?`,
+  };
 };
 
 /** Detects an acknowledged write whose first log entry is missing or has no effect. */
@@ -59,64 +78,117 @@ const lostWrite: Cause = (store, call) => {
   const answered = acceptedRequests(store, call).find(isOk);
   if (call.method === 'get' || answered?.reply === undefined) return undefined;
   const { to, args, atMs, reply } = answered;
+  if (!store.canReadLogOf(to, call)) return undefined;
   const entry = store.entries.find(({ command }) => containsRequest(command, args));
   if (entry === undefined || entry.atMs > reply.atMs)
-    return store.applied.some((step) => step.node === to && step.atMs === reply.atMs)
-      ? `${to} said ok when it applied other entries: how does it know that an entry is the one that this client waits for?`
-      : `${to} said ok, and no entry of this request had been applied: what lets its handler answer without the log?`;
-  if (call.method === 'cas' || hasEffect(entry)) return undefined;
+    return { atMs: reply.atMs, lookAt: explainEarlyOk(store, to, reply.atMs) };
+  if (hasEffect(entry) || !mustChangeKey(store, call)) return undefined;
   const step = store.applied.filter(between(atMs, entry.atMs)).findLast(isInternalStep);
-  return step?.node[0] === to[0]
-    ? `entry ${step?.index} came between this request and its entry ${entry.index}: what does apply check again, and what does it answer then?`
-    : `entry ${entry.index} is the first of this request, and changes nothing: why does apply take it for a repetition?`;
+  return {
+    atMs: entry.atMs,
+    lookAt:
+      step?.node[0] === to[0]
+        ? `entry ${step?.index} came between this request and its entry ${entry.index}: what does apply check again, and what does it answer then?`
+        : `entry ${entry.index} is the first of this request, and changes nothing: does apply take it for a repetition, or skip it for another reason?`,
+  };
 };
+
+function explainEarlyOk(store: StoreTrace, server: NodeId, atMs: number): string {
+  const steps = store.applied.filter((step) => step.node === server && step.atMs === atMs);
+  if (steps.length === 0)
+    return `${server} said ok, and no entry of this request had been applied: what lets its handler answer without the log?`;
+  return steps.some(({ isRestored }) => isRestored)
+    ? `${server} said ok when it restored a snapshot: what does that say about the entries that were proposed here?`
+    : `${server} said ok when it applied other entries: how does it know that an entry is the one that this client waits for?`;
+}
+
+/** A cas may fail, and a put may write what the key holds. */
+function mustChangeKey(store: StoreTrace, call: ClientCall): boolean {
+  const [key, value] = call.args;
+  if (call.method !== 'put') return call.method === 'append';
+  const mayHaveWritten = (other: ClientCall) =>
+    other !== call && other.args[0] === key && other.args.includes(value);
+  return value !== '' && !store.calls.some(mayHaveWritten);
+}
 
 /** Detects a duplicate request in the log that is executed again or answered differently. */
 const duplicatedWrite: Cause = (store, call) => {
-  const request = acceptedRequests(store, call)[0]?.args;
+  const requests = acceptedRequests(store, call);
+  const [request] = requests;
+  if (call.method === 'get' || request === undefined || !store.canReadLogOf(request.to, call))
+    return undefined;
   const [first, ...others] = store.entries.filter(({ command }) =>
-    containsRequest(command, request),
+    containsRequest(command, request.args),
   );
   if (first === undefined) return undefined;
-  const answers = store.exchanges.filter(
-    (exchange) => containsRequest(exchange.args, request) && isOk(exchange),
+  // Nobody waits for a later answer, so it may be anything.
+  const answers = requests.filter(
+    (exchange) => isOk(exchange) && (exchange.reply?.atMs ?? 0) <= call.returnAtMs,
   );
-  const resultOf = (request: Exchange | undefined) => JSON.stringify(request?.reply?.body);
   const differing = answers.find((answer) => resultOf(answer) !== resultOf(answers[0]));
   const duplicate =
     others.find(hasEffect) ?? others.find(between(differing?.arrivedMs ?? Infinity));
   if (duplicate === undefined) return undefined;
-  const what = `#${requestIn(request)?.seq} is ${hasEffect(duplicate) ? 'executed' : 'answered differently'} at its repetition`;
-  return `${what}, ${explainForgottenRequest(store, first, duplicate)}`;
+  const what = `#${seqOf(request)} is ${hasEffect(duplicate) ? 'executed' : 'answered differently'} at its repetition`;
+  const [circumstance, question] = circumstanceOf(store, first, duplicate);
+  // A circumstance is a likely cause only if repetitions are recognised without it.
+  const doubt = hasSkippedRepetition(store, duplicate)
+    ? ''
+    : 'does apply recognise repetitions at all, and if so, ';
+  return { atMs: duplicate.atMs, lookAt: `${what}, ${circumstance}: ${doubt}${question}` };
 };
 
-/** Suggests what may have made a server forget the first entry of a request. */
-function explainForgottenRequest(
+/** Whether the repeated entry of some append had changed nothing, before `step`. */
+function hasSkippedRepetition(store: StoreTrace, step: AppliedStep): boolean {
+  const appends = store.entries.filter(
+    ({ command, atMs }) => kindOf(command) === 'append' && atMs < step.atMs,
+  );
+  return appends.some(
+    (entry, i) =>
+      !hasEffect(entry) &&
+      appends.slice(0, i).some(({ command }) => containsRequest(command, entry.command)),
+  );
+}
+
+/** What may have made a server forget the first entry of a request, and the question for that. */
+function circumstanceOf(
   store: StoreTrace,
   first: AppliedStep,
   duplicate: AppliedStep,
-): string {
+): readonly [circumstance: string, question: string] {
   const appliedBetween = store.applied
     .filter(between(first.atMs, duplicate.atMs))
     .filter(({ node }) => node === duplicate.node);
-  if (first.node[0] !== duplicate.node[0])
-    return 'in another group: do the answers to clients go along when a shard is split, and when it moves?';
-  if (appliedBetween.some(({ isRestored }) => isRestored))
-    return 'after a snapshot was restored: are numbers and answers in its text, and does restore take them?';
-  if (first.node !== duplicate.node)
-    return `under another leader: did ${duplicate.node} remember it when it applied the first entry, and for how long?`;
   const { client, seq = 0 } = requestIn(first.command) ?? {};
-  if (!hasEffect(first) && hasEffect(duplicate))
-    return 'having changed nothing the first time: what does apply remember of such a request?';
   const isOvertaken = appliedBetween.some(({ command }) => {
     const other = requestIn(command);
     return other !== undefined && other.client === client && other.seq > seq;
   });
+  if (first.node[0] !== duplicate.node[0])
+    return [
+      'in another group',
+      'do the answers to clients go along when a shard is split, and when it moves?',
+    ];
+  if (appliedBetween.some(({ isRestored }) => isRestored))
+    return [
+      'after a snapshot was restored',
+      'are numbers and answers in its text, and does restore take them?',
+    ];
   if (isOvertaken)
-    return 'after a later one of its client: how does apply compare the numbers, and how long does it keep them?';
-  return hasEffect(duplicate)
-    ? 'on the same server: how does apply know that it has done a request before?'
-    : 'on the same server: where does apply take the answer to a repetition from?';
+    return [
+      'after a later one of its client',
+      'how does it compare the numbers, and how long does it keep them?',
+    ];
+  if (first.node !== duplicate.node)
+    return [
+      'under another leader',
+      `did ${duplicate.node} remember it when it applied the first entry, and for how long?`,
+    ];
+  if (!hasEffect(duplicate))
+    return ['on the same server', 'where does the answer to a repetition come from?'];
+  return hasEffect(first)
+    ? ['on the same server', 'what does it remember of this client, and for how long?']
+    : ['having changed nothing the first time', 'what does it remember of such a request?'];
 }
 
 /** Detects a get that is answered from a state that changed while the get was waiting. */
@@ -127,18 +199,24 @@ const staleRead: Cause = (store, call) => {
   const step = store.applied
     .filter(between(arrivedMs, reply.atMs))
     .findLast((step) => step.node === to && isInternalStep(step) && hasEffect(step));
-  return (
-    step &&
-    `${to} applied entry ${step.index} while this get waited: what does the handler check again after its await, and what does it answer then?`
-  );
+  if (step === undefined || !store.canReadLogOf(to, call)) return undefined;
+  return {
+    atMs: reply.atMs,
+    lookAt: `${to} applied entry ${step.index} while this get waited: what does the handler check again after its await, and what does it answer then?`,
+  };
 };
 
-/** Ordered so that a cause comes before the symptoms that it would explain. */
-const CAUSES = [clientBug, duplicatedWrite, lostWrite, staleRead];
-const KEY_OPERATIONS = new Set(['get', 'put', 'append', 'cas']);
+/** Of two steps at one instant, the one that is detected first explains the other. */
+const CAUSES = [wrongRequests, wrongNumber, duplicatedWrite, lostWrite, staleRead];
 
-/** The question for the first cause that applies to one of these calls, if any. */
-export function findCause(store: StoreTrace, calls: readonly ClientCall[]): string | undefined {
-  const keyCalls = calls.filter(({ method }) => KEY_OPERATIONS.has(method));
-  return CAUSES.flatMap((cause) => keyCalls.map((call) => cause(store, call))).find(Boolean);
+/** The earliest wrong step that concerns one of these calls, if any. */
+export function firstWrongStep(store: StoreTrace, calls: readonly ClientCall[]) {
+  const keyCalls = calls.filter(({ method }) => method === 'get' || WRITES.has(method));
+  const steps = CAUSES.flatMap((cause) =>
+    keyCalls.flatMap((call) => {
+      const suspicion = cause(store, call);
+      return suspicion === undefined ? [] : [{ ...suspicion, call }];
+    }),
+  );
+  return steps.sort((a, b) => a.atMs - b.atMs).at(0);
 }

@@ -2,18 +2,12 @@
  * Diagnoses for stores on Raft: the path of a lost or duplicated write, and the step at which two
  * replicas diverge.
  */
-import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
+import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
 
 import { between, type Exchange, LATE_MS, mentions, mergeRepeats } from './exchanges.ts';
-import { findCause } from './store-causes.ts';
-import {
-  type AppliedStep,
-  type ClientCall,
-  isAccepted,
-  isOk,
-  requestIn,
-  type StoreTrace,
-} from './store-trace.ts';
+import { firstWrongStep } from './store-causes.ts';
+import { isAccepted, requestIn } from './store-requests.ts';
+import type { AppliedStep, ClientCall, StoreTrace } from './store-trace.ts';
 
 /** Splits `301.305.` into the tokens `301.` and `305.`. Each token is written once in a run. */
 const tokensOf = (value: unknown): string[] => JSON.stringify(value)?.match(/\d+\./g) ?? [];
@@ -30,11 +24,7 @@ export function timelineOf(
   const requests = calls.flatMap((call) => store.requestsOf(call).filter(isAccepted));
   const unacknowledged = calls.flatMap((call) => {
     const own = store.requestsOf(call);
-    if (
-      own.some((request) => isOk(request) && !request.isLost) ||
-      !Number.isFinite(call.returnAtMs)
-    )
-      return [];
+    if (store.hasHeardOk(call) || !Number.isFinite(call.returnAtMs)) return [];
     const why =
       own.length === 0 ? 'without a request' : `though none of ${own.length} requests got ok`;
     return { atMs: call.returnAtMs, text: `${call.method} of ${call.client} resolves ${why}` };
@@ -76,13 +66,15 @@ export function diagnoseAnomaly(
   const restores = store.applied.filter(
     ({ isRestored, node }) => isRestored && requests.some(({ to }) => to === node),
   );
-  // The entries that a server had just applied when it acknowledged a write that has no entry.
-  const appliedInstead = writes
-    .filter((write) => entriesOf(write).length === 0)
-    .flatMap((write) => store.requestsOf(write))
-    .flatMap(({ to, reply }) =>
-      store.applied.filter(({ node, atMs }) => node === to && atMs === reply?.atMs).slice(0, 3),
-    );
+  // The entries that a server had just applied when it acknowledged a write before that one's entry.
+  const appliedInstead = writes.flatMap((write) =>
+    store.requestsOf(write).flatMap(({ to, reply }) => {
+      if (reply === undefined || entriesOf(write).some(between(0, reply.atMs))) return [];
+      return store.applied
+        .filter(({ node, atMs }) => node === to && atMs === reply.atMs)
+        .slice(0, 3);
+    }),
+  );
   // For a write that was skipped as a duplicate, the entries that it may have been mistaken for.
   const beforeSkipped = writes.flatMap((write) => {
     const [entry] = entriesOf(write).filter(between(write.atMs));
@@ -101,7 +93,7 @@ export function diagnoseAnomaly(
   return {
     title: 'What became of these operations',
     moments: [...timelineOf(store, calls, [...beforeSkipped, ...entries]), ...lags],
-    lookAt: findCause(store, calls),
+    lookAt: firstWrongStep(store, calls)?.lookAt,
   };
 }
 
@@ -111,11 +103,11 @@ function lagEntries(
   { to, args, atMs, arrivedMs = atMs, reply }: Exchange,
 ): TimelineEntry[] {
   if (reply === undefined || requestIn(args)?.operation.kind !== 'get') return [];
-  const appliedIndexAt = (ms: number) =>
-    store.applied.findLast((step) => step.node === to && step.atMs <= ms)?.index ?? 0;
+  const appliedIndexAt = (ms: number) => store.appliedIndexAt(to, ms);
   const ahead = store.entries.findLast((entry) => entry.node[0] === to[0] && entry.atMs <= atMs);
   if (ahead === undefined || ahead.index <= appliedIndexAt(atMs)) return [];
-  const text = `${to} answers, having applied ${appliedIndexAt(reply.atMs)}; when the get was sent it was at ${appliedIndexAt(atMs)}, and ${ahead.node} at ${ahead.index}; ${store.describeHeartbeats(to, arrivedMs, reply.atMs)}`;
+  const responders = store.heartbeatResponders(to, arrivedMs, reply.atMs).join(', ') || 'nobody';
+  const text = `${to} answers, having applied ${appliedIndexAt(reply.atMs)}; when the get was sent it was at ${appliedIndexAt(atMs)}, and ${ahead.node} at ${ahead.index}; its heartbeats since the get came were answered by ${responders}`;
   return [{ atMs: reply.atMs, text }];
 }
 
@@ -173,7 +165,9 @@ function diagnoseDivergence(
     ? explainRestoreDivergence(diverged, matchingStep)
     : explainApplyDivergence(first, {
         isRepeated: earlier.length > 0,
-        neverRestored: restored.length === 0,
+        restorer: [diverged, first].find((step) =>
+          hasRestoredSince(store, step, earlier[0]?.index ?? 0),
+        )?.node,
       });
   return { title, moments: [...steps, ...sameStateRows], lookAt };
 }
@@ -185,7 +179,7 @@ function explainRestoreDivergence(
 ): string | undefined {
   const offset = (matchingStep?.index ?? Number.POSITIVE_INFINITY) - diverged.index;
   if (Math.abs(offset) < 10)
-    return `the snapshot of index ${diverged.index} has the state after entry ${matchingStep?.index}: when is its text made, and which index goes with it?`;
+    return `the snapshot of index ${diverged.index} has the state after entry ${matchingStep?.index}: when is that entry executed, when is the text made, and which index goes with it?`;
   return diverged.before !== undefined &&
     diverged.state !== diverged.before &&
     matchingStep === undefined
@@ -193,13 +187,21 @@ function explainRestoreDivergence(
     : undefined;
 }
 
+/** Whether the node of `step` had by then restored a snapshot that covers `index`. */
+const hasRestoredSince = (store: StoreTrace, { node, atMs }: AppliedStep, index: number) =>
+  store.applied.some(
+    (step) => step.isRestored && step.node === node && step.index >= index && step.atMs <= atMs,
+  );
+
 function explainApplyDivergence(
   first: AppliedStep,
-  { isRepeated, neverRestored }: { isRepeated: boolean; neverRestored: boolean },
+  { isRepeated, restorer }: { isRepeated: boolean; restorer: NodeId | undefined },
 ): string | undefined {
+  if (isRepeated && restorer !== undefined)
+    return `this request is in the log twice, and ${restorer} knows its first entry only from a snapshot: does apply recognise repetitions on every server, and if so, do the numbers of requests go into the snapshot and come out of it?`;
   if (isRepeated)
     return 'this request is in the log twice: which replicas notice that, and is it in apply?';
-  if (!neverRestored) return undefined;
+  if (restorer !== undefined) return undefined;
   if (first.command === null)
     return `entry ${first.index} is no command, and ${first.node} holds more after it: what changes the state outside of apply?`;
   return undefined;
@@ -250,7 +252,7 @@ export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | un
       return {
         title: 'The requests that led there',
         moments: timelineOf(store, keyCalls),
-        lookAt: findCause(store, keyCalls),
+        lookAt: firstWrongStep(store, keyCalls)?.lookAt,
       };
     }
     case 'not-logged':
@@ -258,7 +260,7 @@ export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | un
       return {
         title: `The ${last.method} of ${last.client}`,
         moments: timelineOf(store, [last]),
-        lookAt: findCause(store, [last]),
+        lookAt: firstWrongStep(store, [last])?.lookAt,
       };
     case 'no-answer':
       return lastRequests(

@@ -11,8 +11,18 @@ import {
   type Exchange,
   exchangeEntry,
   exchangesOf,
+  mentions,
   type Trace,
 } from './exchanges.ts';
+import {
+  type ClientRequest,
+  containsRequest,
+  isOkBody,
+  requestCountIn,
+  requestIn,
+  tryParseJson,
+} from './store-requests.ts';
+import { describeSnapshot } from './store-snapshots.ts';
 
 /** A call of the student's client. */
 export interface ClientCall {
@@ -23,12 +33,6 @@ export interface ClientCall {
   /** Infinity while the call is pending. */
   readonly returnAtMs: number;
   readonly value: unknown;
-}
-
-export interface ClientRequest {
-  readonly client: NodeId;
-  readonly seq: number;
-  readonly operation: { readonly kind: string; readonly [field: string]: unknown };
 }
 
 /** One step of one state machine. */
@@ -48,42 +52,19 @@ export interface AppliedStep {
   readonly isFirst: boolean;
 }
 
-const FIELDS_MAX = 5;
 const WRITES = new Set(['put', 'append', 'cas', 'decide']);
 const RAFT_METHODS = new Set(['appendEntries', 'requestVote', 'preVote', 'installSnapshot']);
 
-/** The request in a command or a message, at any depth. */
-export function requestIn(value: unknown): ClientRequest | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
-  if ('seq' in value && (value as ClientRequest).operation?.kind) return value as ClientRequest;
-  return Object.values(value).map(requestIn).find(Boolean);
-}
-
-/** Whether a server handled the request. Probes for the leader or the owner do not count. */
-export const isAccepted = ({ arrivedMs, reply, args }: Exchange): boolean =>
-  arrivedMs !== undefined &&
-  (reply?.body as { error?: string } | undefined)?.error !== 'not-leader' &&
-  requestIn(args)?.operation.kind !== 'query';
-
-export const isOk = ({ reply }: Exchange): boolean =>
-  (reply?.body as { ok?: boolean } | undefined)?.ok === true;
-
 export const hasEffect = ({ state, before }: AppliedStep): boolean => state !== before;
 
-/** Parses a command as JSON, or returns it unchanged if it is not JSON. */
-export function tryParseJson(command: string | undefined): unknown {
-  try {
-    return JSON.parse(command as string);
-  } catch {
-    return command;
-  }
-}
-
-function extractAppliedSteps(trace: Trace): AppliedStep[] {
+function extractAppliedSteps(
+  trace: Trace,
+  decode: (text: string, atMs: number) => unknown,
+): AppliedStep[] {
   const steps: AppliedStep[] = [];
   const lastSteps = new Map<NodeId, AppliedStep>();
   /** The entries by group and index, as the latest leader sent them. */
-  const sentEntries = new Map<string, { term: number; command: string }>();
+  const sentEntries = new Map<string, { term: number; command: unknown }>();
   const appliedSlots = new Set<string>();
   for (const { atMs, node = '', kind, facts } of trace) {
     const slotOf = (index: number) => `${node[0]}${index}`;
@@ -96,7 +77,8 @@ function extractAppliedSteps(trace: Trace): AppliedStep[] {
       };
       for (const [i, { command }] of entries.entries()) {
         const slot = slotOf(prevLogIndex + 1 + i);
-        if (term >= (sentEntries.get(slot)?.term ?? 0)) sentEntries.set(slot, { term, command });
+        if (term > (sentEntries.get(slot)?.term ?? 0))
+          sentEntries.set(slot, { term, command: decode(command, atMs) });
       }
     }
     if (facts.emitted === undefined) continue;
@@ -106,7 +88,7 @@ function extractAppliedSteps(trace: Trace): AppliedStep[] {
       num: number;
     };
     const isRestored = index > (lastSteps.get(node)?.index ?? 0) + 1;
-    const command = isRestored ? undefined : tryParseJson(sentEntries.get(slotOf(index))?.command);
+    const command = isRestored ? undefined : sentEntries.get(slotOf(index))?.command;
     const isFirst = !appliedSlots.has(slotOf(index));
     const states = { state: digest ?? num, before: lastSteps.get(node)?.state };
     const applied = { atMs, node, index, isRestored, command, isFirst, ...states };
@@ -131,54 +113,6 @@ function extractCalls(trace: Trace): ClientCall[] {
   });
 }
 
-/** Whether a command contains the request in `args`: the same client and sequence number. */
-export function containsRequest(command: unknown, args: unknown): boolean {
-  const [logged, requested] = [requestIn(command), requestIn(args)];
-  return (
-    requested !== undefined && logged?.client === requested.client && logged.seq === requested.seq
-  );
-}
-
-/** Parses the JSON objects that are embedded as strings in `json`, except for commands. */
-function embeddedStates(json: string): object[] {
-  const strings = json.match(/"\{(?:\\.|[^"\\])*"/g) ?? [];
-  return strings
-    .map((text) => tryParseJson(tryParseJson(text) as string))
-    .filter(
-      (value): value is object => typeof value === 'object' && value !== null && !requestIn(value),
-    );
-}
-
-/**
- * Outlines the last snapshot that a node received or wrote, if it is JSON:
- * `keys: 4, such as …; sessions: none`.
- */
-function describeSnapshot(trace: Trace, node: NodeId): string {
-  const strings = trace.flatMap(({ node: eventNode, kind, facts: { request, wire } }) => {
-    if (eventNode !== node) return [];
-    if (kind === 'deliver' && wire?.method === 'installSnapshot') return JSON.stringify(wire.body);
-    return request?.kind === 'write' ? request.data : [];
-  });
-  const state = strings.map((text) => embeddedStates(text)[0]).findLast(Boolean);
-  if (state === undefined) return '';
-  const fields = Object.entries(state).map(([field, value]) => `${field}: ${describeField(value)}`);
-  return `, whose text has ${fields.join('; ')}`;
-}
-
-/** Outlines a record by its fields and numbers, and a list or map by its size and an example. */
-function describeField(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return formatValue(value);
-  const members = Object.entries(value);
-  if (members.length === 0) return 'none';
-  if (!Array.isArray(value) && members.length <= FIELDS_MAX)
-    return `{${members.map(([name, value]) => (typeof value === 'number' ? `${name}: ${value}` : name)).join(', ')}}`;
-  const examples = members
-    .map(([, value]) => formatValue(value))
-    .filter(({ length }) => length < 50);
-  const [example] = examples.sort((a, b) => b.length - a.length);
-  return `${members.length}${example ? `, such as ${example}` : ''}`;
-}
-
 function describeEffect({ state, before, node, command }: AppliedStep): string {
   if (before === undefined) return '';
   if (node.startsWith('k'))
@@ -186,6 +120,13 @@ function describeEffect({ state, before, node, command }: AppliedStep): string {
   const kind = requestIn(command)?.operation.kind;
   if (state !== before) return kind === undefined ? ' (takes effect)' : ' (changes keys)';
   return WRITES.has(kind ?? '') ? ' (changes no key)' : '';
+}
+
+export interface StoreTraceOptions {
+  /** Reduces a request, a reply or a command to what the reader needs. */
+  readonly summarize?: (value: unknown) => unknown;
+  /** Reads a command, given the requests that have arrived by then. @default as JSON */
+  readonly decode?: (text: string, arrived: readonly Exchange[]) => unknown;
 }
 
 export class StoreTrace {
@@ -196,13 +137,23 @@ export class StoreTrace {
   /** The first application of each log entry. */
   readonly entries: readonly AppliedStep[];
   readonly #trace: Trace;
+  /** The deliveries of replies that say ok. An exchange knows only the first reply to its request. */
+  readonly #oks: Trace;
   readonly #summarize: (value: unknown) => unknown;
 
-  /** `summarize` reduces a request, a reply or a command to what the reader needs. */
-  constructor({ trace }: FailedRun, summarize = (value: unknown) => value) {
+  constructor(
+    { trace }: Pick<FailedRun, 'trace'>,
+    { summarize = (value) => value, decode = tryParseJson }: StoreTraceOptions = {},
+  ) {
     this.calls = extractCalls(trace);
     this.exchanges = exchangesOf(trace, (method) => !RAFT_METHODS.has(method));
-    this.applied = extractAppliedSteps(trace);
+    const arrivedBy = (atMs: number) =>
+      this.exchanges.filter(({ arrivedMs = Number.POSITIVE_INFINITY }) => arrivedMs <= atMs);
+    this.applied = extractAppliedSteps(trace, (text, atMs) => decode(text, arrivedBy(atMs)));
+    this.#oks = trace.filter(
+      ({ kind, facts: { wire } }) =>
+        kind === 'deliver' && wire?.kind === 'reply' && isOkBody(wire.body),
+    );
     this.entries = this.applied.filter(({ isFirst }) => isFirst);
     this.#trace = trace;
     this.#summarize = summarize;
@@ -216,6 +167,26 @@ export class StoreTrace {
     return this.exchanges.filter(
       (exchange) => exchange.from === client && exchange.atMs >= atMs && exchange.atMs < returnAtMs,
     );
+  }
+
+  hasHeardOk({ client, atMs, returnAtMs }: ClientCall): boolean {
+    return this.#oks.filter(between(atMs, returnAtMs)).some(({ node }) => node === client);
+  }
+
+  /**
+   * Whether the requests in the log of this node's group can be told, one in an entry. If not, an
+   * entry of this call that seems to be missing proves nothing.
+   */
+  canReadLogOf(node: NodeId, { args: [key] }: ClientCall): boolean {
+    const commands = this.entries.flatMap((entry) =>
+      entry.node[0] === node[0] ? [entry.command] : [],
+    );
+    const most = Math.max(0, ...commands.map(requestCountIn));
+    return most === 0 ? !mentions(commands, String(key)) : most === 1;
+  }
+
+  appliedIndexAt(node: NodeId, atMs: number): number {
+    return this.applied.findLast((step) => step.node === node && step.atMs <= atMs)?.index ?? 0;
   }
 
   /** A timeline of exchanges and entries. An entry that a request waited for shares its row. */
@@ -236,13 +207,12 @@ export class StoreTrace {
     return [...rows, ...rest.map((step) => this.#appliedEntry(step))];
   }
 
-  /** Says who answered a node's heartbeats in this interval, and so confirmed its leadership. */
-  describeHeartbeats(node: NodeId, fromMs: number, untilMs: number): string {
+  /** Who answered a node's heartbeats in this interval, and so confirmed its leadership. */
+  heartbeatResponders(node: NodeId, fromMs: number, untilMs: number): NodeId[] {
     const replies = exchangesOf(this.#trace, (method) => method === 'appendEntries').filter(
       ({ from, reply, isLost }) => from === node && !isLost && reply && reply.atMs <= untilMs,
     );
-    const responders = new Set(replies.filter(between(fromMs)).map(({ to }) => to));
-    return `its heartbeats since the get came were answered by ${[...responders].join(', ') || 'nobody'}`;
+    return [...new Set(replies.filter(between(fromMs)).map(({ to }) => to))];
   }
 
   #entryOf({ args, to, arrivedMs, reply }: Exchange): AppliedStep | undefined {

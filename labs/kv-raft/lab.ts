@@ -1,9 +1,10 @@
 /** A key-value store on Raft: the definition of the lab. */
 import { defineLab } from 'faultlab';
-import { diagnoseStore } from '../kit/store-diagnosis.ts';
-import { StoreTrace } from '../kit/store-trace.ts';
+import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { kvWorkload } from './checks/workload.ts';
+import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
 import { stateMachine } from './scenarios/a-state-machine.ts';
@@ -20,16 +21,19 @@ export default defineLab({
   program: 'main.ts',
   uses: ['raft'],
   given: ['contract.ts', 'main.ts'],
+  sealed: ['main.ts'],
   methods: {
-    n: ['start', 'inspect', 'dump', 'stall', 'unstall'],
+    n: ['start', 'inspect', 'dump', 'stall', 'applyNext', 'unstall', 'readIndexMs'],
     c: ['get', 'put', 'append', 'cas'],
   },
-  diagnose: (run) => diagnoseStore(run, new StoreTrace(run)),
+  diagnose,
   hours: '8–15',
   randomize: { names: ['n', 'c'], clocksApartMs: 60_000 },
   prepare: (cluster) => void kvWorkload(cluster),
   outputFormatters,
   messageFormatters,
+  clauses,
+  envelope,
   invariants,
   hunts,
   explain,

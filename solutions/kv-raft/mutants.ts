@@ -108,6 +108,48 @@ export default defineMutants([
     find: 'if (value !== operation.from) return { done: false };',
     replace: 'if (this.#data.get(key) !== operation.from) return { done: false };',
   }),
+  server('command-split-at-spaces', {
+    bug: 'A command is its fields with spaces between them, so a value ends at its first space.',
+    killedBy: 'A8',
+    find: 'this.#data.set(key, operation.value);',
+    replace: "this.#data.set(key, operation.value.split(' ')[0] ?? '');",
+  }),
+  server('empty-put-ignored', {
+    bug: 'A put of the empty text is taken for a put without a value.',
+    killedBy: 'A8',
+    find: 'this.#data.set(key, operation.value);',
+    replace: 'if (operation.value) this.#data.set(key, operation.value);',
+  }),
+  server('dump-has-empty-keys', {
+    bug: 'dump() also returns the keys that have become empty.',
+    killedBy: 'A8',
+    find: "[...this.#data].filter(([, value]) => value !== '')",
+    replace: 'this.#data',
+  }),
+  server('cas-refused-without-the-log', {
+    bug: 'A leader refuses a new cas at once if its own copy of the key differs.',
+    killedBy: 'A9',
+    find: 'const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));',
+    replace: `const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));
+    const { client, seq, operation } = args;
+    const isNew = seq > (this.#sessions.get(client)?.seq ?? 0);
+    if (isLeader && isNew && operation.kind === 'cas' && operation.from !== (this.#data.get(operation.key) ?? ''))
+      return Promise.resolve({ ok: true, result: { done: false } });`,
+  }),
+  server('missing-key-answered-at-once', {
+    bug: 'A get of a key that this server does not hold is answered without asking anybody.',
+    killedBy: 'A9',
+    find: 'const index = await this.#raft.readIndex();',
+    replace: `if (this.#applied > 1 && !this.#data.has(key)) return { ok: true, result: { value: '' } };
+    const index = await this.#raft.readIndex();`,
+  }),
+  server('server-timeout-is-success', {
+    bug: 'A handler that has waited two seconds for its entry says ok.',
+    killedBy: 'A9',
+    find: 'this.#waiters.set(index, { term, answer });',
+    replace: `this.#waiters.set(index, { term, answer });
+      setTimeout(() => answer({ ok: true, result: {} }), 2000);`,
+  }),
   // ── Exactly once ──────────────────────────────────────────────────────────────────────────────
   server('no-dedup', {
     bug: 'Every entry is executed, even a request’s second one.',
@@ -222,6 +264,158 @@ export default defineMutants([
       return Promise.resolve({ ok: true, result: {} });
     if (isLeader) seen.seen.set(args.client, args.seq);`,
   }),
+  {
+    name: 'waiters-by-client',
+    bug: 'Who waits is remembered by client alone, so a second entry of an earlier request answers the next one.',
+    killedBy: 'B12',
+    common: true,
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#applied: LogIndex = 0;',
+        replace: `#applied: LogIndex = 0;
+  readonly #byClient = new Map<string, Waiter>();`,
+      },
+      {
+        file: 'server.ts',
+        find: 'this.#waiters.set(index, { term, answer });',
+        replace: 'this.#byClient.set(args.client, { term, answer });',
+      },
+      {
+        file: 'server.ts',
+        find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
+        replace: `const { client = '' } = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
+    this.#byClient.get(client)?.answer({ ok: true, result });
+    this.#byClient.delete(client);`,
+      },
+    ],
+  },
+  {
+    name: 'entry-recognised-by-client',
+    bug: 'The entry at the awaited index counts if it is from the same client, whatever its number.',
+    killedBy: 'B13',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'this.#waiters.set(index, { term, answer });',
+        replace: 'this.#waiters.set(index, { term, answer, args } as Waiter);',
+      },
+      {
+        file: 'server.ts',
+        find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
+        replace: `const { args } = (waiter ?? {}) as { args?: RequestArgs };
+    const logged = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
+    waiter?.answer(logged.client === args?.client ? { ok: true, result } : NOT_LEADER);`,
+      },
+    ],
+  },
+  {
+    name: 'entry-recognised-by-operation',
+    bug: 'The entry at the awaited index counts if it asks for the same, whoever asked.',
+    killedBy: 'B13',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'this.#waiters.set(index, { term, answer });',
+        replace: 'this.#waiters.set(index, { term, answer, args } as Waiter);',
+      },
+      {
+        file: 'server.ts',
+        find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
+        replace: `const { args } = (waiter ?? {}) as { args?: RequestArgs };
+    const logged = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
+    waiter?.answer(JSON.stringify(logged.operation) === JSON.stringify(args?.operation) ? { ok: true, result } : NOT_LEADER);`,
+      },
+    ],
+  },
+  {
+    name: 'proposed-once-per-server',
+    bug: 'A server proposes each request only once, even if that entry has been overwritten.',
+    killedBy: 'B14',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#applied: LogIndex = 0;',
+        replace: `#applied: LogIndex = 0;
+  readonly #proposed = new Map<string, number>();`,
+      },
+      {
+        file: 'server.ts',
+        find: 'const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));',
+        replace: `const known = this.#sessions.get(args.client);
+    if (known?.seq === args.seq) return Promise.resolve({ ok: true, result: known.result });
+    if (this.#proposed.get(args.client) === args.seq) return Promise.resolve(NOT_LEADER);
+    const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));
+    if (isLeader) this.#proposed.set(args.client, args.seq);`,
+      },
+    ],
+  },
+  server('old-request-lowers-the-number', {
+    bug: 'An old request is not executed, but its number replaces the newer one.',
+    killedBy: 'B15',
+    find: 'if (last !== undefined && seq <= last.seq) return last.result;',
+    replace: `if (last !== undefined && seq <= last.seq) {
+      this.#sessions.set(client, { seq, result: last.result });
+      return last.result;
+    }`,
+  }),
+  {
+    name: 'sessions-expire-after-a-minute',
+    bug: 'A client that has been silent for a minute is forgotten.',
+    killedBy: 'B15',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#applied: LogIndex = 0;',
+        replace: `#applied: LogIndex = 0;
+  readonly #heardMs = new Map<string, number>();`,
+      },
+      {
+        file: 'server.ts',
+        find: 'if (last !== undefined && seq <= last.seq) return last.result;',
+        replace: `const isExpired = performance.now() - (this.#heardMs.get(client) ?? 0) > 60_000;
+    this.#heardMs.set(client, performance.now());
+    if (last !== undefined && seq <= last.seq && !isExpired) return last.result;`,
+      },
+    ],
+  },
+  server('sixteen-clients-at-most', {
+    bug: 'Only the sixteen clients that were heard last are remembered.',
+    killedBy: 'B15',
+    find: 'this.#sessions.set(client, { seq, result });',
+    replace: `this.#sessions.delete(client);
+    this.#sessions.set(client, { seq, result });
+    const [oldest = ''] = this.#sessions.keys();
+    if (this.#sessions.size > 16) this.#sessions.delete(oldest);`,
+  }),
+  {
+    name: 'dedup-at-arrival-only',
+    bug: 'A repetition is recognised only in the handler, by what is applied or waits on this server.',
+    killedBy: 'B6',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#applied: LogIndex = 0;',
+        replace: `#applied: LogIndex = 0;
+  readonly #pending = new Map<string, number>();`,
+      },
+      {
+        file: 'server.ts',
+        find: 'if (last !== undefined && seq <= last.seq) return last.result;',
+        replace: '',
+      },
+      {
+        file: 'server.ts',
+        find: 'const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));',
+        replace: `const known = this.#sessions.get(args.client);
+    if (known && args.seq <= known.seq) return Promise.resolve({ ok: true, result: known.result });
+    if (this.#pending.get(args.client) === args.seq && this.#waiters.size > 0)
+      return Promise.resolve(NOT_LEADER);
+    this.#pending.set(args.client, args.seq);
+    const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));`,
+      },
+    ],
+  },
   // ── Snapshots ─────────────────────────────────────────────────────────────────────────────────
   server('no-snapshots', {
     bug: 'snapshot() is never called.',
@@ -319,6 +513,109 @@ export default defineMutants([
     replace:
       'if (performance.now() % 60_000 < 20 && index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
   }),
+  server('snapshot-every-hundred', {
+    bug: 'A snapshot is taken half as often as the contract says.',
+    killedBy: 'C1',
+    find: 'if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
+    replace: 'if (index - this.#snapshotIndex >= 2 * SNAPSHOT_EVERY) {',
+  }),
+  {
+    name: 'repetitions-do-not-count',
+    bug: 'Only entries that change something count towards the next snapshot.',
+    killedBy: 'C1',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#applied: LogIndex = 0;',
+        replace: `#applied: LogIndex = 0;
+  #executed = 0;`,
+      },
+      {
+        file: 'server.ts',
+        find: 'this.#sessions.set(client, { seq, result });',
+        replace: `this.#sessions.set(client, { seq, result });
+    this.#executed++;`,
+      },
+      {
+        file: 'server.ts',
+        find: 'if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
+        replace: `if (this.#executed >= SNAPSHOT_EVERY) {
+      this.#executed = 0;`,
+      },
+    ],
+  },
+  {
+    name: 'snapshot-before-the-session',
+    bug: 'The snapshot has the effect of its last entry, but not yet the number of that request.',
+    killedBy: 'C3',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'const result = command === null',
+        replace: `const sessions = [...this.#sessions];
+    const result = command === null`,
+      },
+      { file: 'server.ts', find: 'sessions: [...this.#sessions] }', replace: 'sessions }' },
+    ],
+  },
+  {
+    name: 'restore-keeps-cleared-keys',
+    bug: 'The snapshot leaves out empty keys, and restore removes none.',
+    killedBy: 'C4',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'data: [...this.#data],',
+        replace: 'data: Object.entries(this.dump()),',
+      },
+      {
+        file: 'server.ts',
+        find: 'new Map(snapshot.data);',
+        replace: 'new Map([...this.#data, ...snapshot.data]);',
+      },
+    ],
+  },
+  server('restore-answers-ok', {
+    bug: 'Those who wait at an index that a snapshot covers are told that their write is done.',
+    killedBy: 'C6',
+    common: true,
+    find: `      answer(NOT_LEADER);
+    }
+  }`,
+    replace: `      answer({ ok: true, result: {} });
+    }
+  }`,
+  }),
+  server('restore-keeps-older-sessions', {
+    bug: 'restore takes from the snapshot only the clients that this server does not know.',
+    killedBy: 'C7',
+    find: 'new Map(snapshot.sessions);',
+    replace: 'new Map([...snapshot.sessions, ...this.#sessions]);',
+  }),
+  {
+    name: 'restored-sessions-not-saved-again',
+    bug: 'A snapshot has only the clients that were heard since the last restore.',
+    killedBy: 'C7',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#applied: LogIndex = 0;',
+        replace: `#applied: LogIndex = 0;
+  #restored = new Map<string, Session>();`,
+      },
+      {
+        file: 'server.ts',
+        find: 'this.#sessions = new Map(snapshot.sessions);',
+        replace: `this.#restored = new Map(snapshot.sessions);
+    this.#sessions = new Map();`,
+      },
+      {
+        file: 'server.ts',
+        find: 'const last = this.#sessions.get(client);',
+        replace: 'const last = this.#sessions.get(client) ?? this.#restored.get(client);',
+      },
+    ],
+  },
   // ── Reads ─────────────────────────────────────────────────────────────────────────────────────
   server('reads-by-the-log', {
     bug: 'A get is proposed like everything else.',
@@ -393,6 +690,58 @@ export default defineMutants([
     find: 'if (index === null) return NOT_LEADER;',
     replace: "if (index === null) return { ok: true, result: { value: '' } };",
   }),
+  server('any-entry-wakes-the-readers', {
+    bug: 'A get that waits for its index continues when the next entry is applied, whichever that is.',
+    killedBy: 'D8',
+    find: 'this.#readers.filter((reader) => reader.index <= index);',
+    replace: 'this.#readers;',
+  }),
+  server('reads-poll', {
+    bug: 'A get sleeps 50 ms before it looks whether its index is applied.',
+    killedBy: 'D1',
+    find: 'if (this.#applied < index) {',
+    replace: 'await new Promise((wake) => setTimeout(wake, 50));\n    if (this.#applied < index) {',
+  }),
+  server('readers-never-woken', {
+    bug: 'A get whose index is not applied yet waits for ever; only a retry can be answered.',
+    killedBy: 'D8',
+    find: 'for (const { read } of ready) read();',
+    replace: '',
+  }),
+  server('read-waits-a-second-at-most', {
+    bug: 'A get that has waited a second for its index is answered from what is there.',
+    killedBy: 'D8',
+    find: 'this.#readers.push({ index, read });',
+    replace: `this.#readers.push({ index, read });
+        setTimeout(read, 1000);`,
+  }),
+  {
+    name: 'lease-by-a-timer',
+    bug: 'For 20 ms after it has answered a write, a leader answers gets without asking.',
+    killedBy: 'D4',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#applied: LogIndex = 0;',
+        replace: `#applied: LogIndex = 0;
+  #leases = 0;`,
+      },
+      {
+        file: 'server.ts',
+        find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
+        replace: `waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);
+    if (waiter?.term === term) {
+      this.#leases++;
+      setTimeout(() => this.#leases--, 20);
+    }`,
+      },
+      {
+        file: 'server.ts',
+        find: 'const index = await this.#raft.readIndex();',
+        replace: 'const index = this.#leases > 0 ? 0 : await this.#raft.readIndex();',
+      },
+    ],
+  },
   // ── The client ────────────────────────────────────────────────────────────────────────────────
   client('reads-what-it-wrote', {
     bug: 'The client remembers what it has put, and answers a get from that.',
@@ -478,4 +827,55 @@ export default defineMutants([
     find: 'seq: ++this.#seq',
     replace: 'seq: this.#seq',
   }),
+  client('numbers-of-the-wall-clock', {
+    bug: 'The number of a request is Date.now(), which can go back.',
+    killedBy: 'B15',
+    find: 'seq: ++this.#seq',
+    replace: 'seq: Date.now()',
+  }),
+  client('rejects-after-a-minute', {
+    bug: 'After a minute without an answer the client throws.',
+    killedBy: 'A6',
+    find: 'for (let attempt = 1; ; attempt++) {',
+    replace: `const startMs = performance.now();
+    for (let attempt = 1; ; attempt++) {
+      if (performance.now() - startMs > 60_000) throw new Error('no leader');`,
+  }),
+  client('backs-off-without-limit', {
+    bug: 'The pause between rounds doubles without a limit.',
+    killedBy: 'A6',
+    find: 'await sleep(PAUSE_MS);',
+    replace: 'await sleep(PAUSE_MS * 2 ** (attempt / peers.length));',
+  }),
+  client('gets-flood', {
+    bug: 'Only writes pause between rounds.',
+    killedBy: 'A6',
+    find: 'if (attempt % peers.length === 0)',
+    replace: "if (attempt % peers.length === 0 && operation.kind !== 'get')",
+  }),
+  {
+    name: 'first-leader-remembered',
+    bug: 'The client remembers the first leader that it has found, and no later one.',
+    killedBy: 'A4',
+    edit: [
+      {
+        file: 'client.ts',
+        find: '#seq = 0;',
+        replace: `#seq = 0;
+  #first: number | undefined;`,
+      },
+      {
+        file: 'client.ts',
+        find: 'const args = { client: id,',
+        replace: `this.#leader = this.#first ?? 0;
+    const args = { client: id,`,
+      },
+      {
+        file: 'client.ts',
+        find: 'if (reply.ok) return reply.result;',
+        replace: `if (reply.ok) this.#first ??= this.#leader;
+        if (reply.ok) return reply.result;`,
+      },
+    ],
+  },
 ]);

@@ -22,7 +22,7 @@ const READ = "if (args.operation.kind === 'get') return this.#read(args.operatio
 /** A leader learns the commit index only by committing an entry of its own term. */
 const NEEDS_NO_OP = 'reads by ReadIndex need a leader that begins its term with an entry (Part D)';
 const mayHang = Object.fromEntries(
-  ['A1', 'A2', 'B7', 'B8', 'C2', 'C4', 'C5', 'D2', 'D3', 'D5', 'D6'].map((id) => [id, NEEDS_NO_OP]),
+  'A1 A2 B7 B8 B16 C2 C4 C5 C8 D2 D3 D5 D6 D8 D9 H3 H4'.split(' ').map((id) => [id, NEEDS_NO_OP]),
 );
 
 /** The variants of the Raft lab, applied to the Raft that this store is built on. */
@@ -36,6 +36,15 @@ const onOtherRafts = rafts.map(({ name, what, edit }): Variant => {
 });
 
 const variants: readonly Variant[] = [
+  vary(
+    'independent',
+    'Written from the handout alone: several writes in an entry, shared reads, a client that hedges.',
+    ['client.ts', 'server.ts'].map((file) => ({
+      file,
+      find: '',
+      replace: `export { default } from './alternatives/independent/${file}';`,
+    })),
+  ),
   vary('hasty-client', 'The client waits 150 ms for a reply.', [
     client('const REPLY_MS = 300;', 'const REPLY_MS = 150;'),
   ]),
@@ -70,6 +79,71 @@ const variants: readonly Variant[] = [
   ]),
   vary('forgets-who-waited', 'After a snapshot from the leader, those who waited get no answer.', [
     server('      answer(NOT_LEADER);\n    }\n  }', '      void answer;\n    }\n  }'),
+  ]),
+  vary('waiters-by-request', 'Handlers wait under client and number, and give up after 500 ms.', [
+    server(
+      '  #applied: LogIndex = 0;',
+      '  #applied: LogIndex = 0;\n  #byRequest = new Map<string, Waiter>();',
+    ),
+    server(
+      'this.#waiters.set(index, { term, answer });',
+      `this.#byRequest.set([args.client, args.seq].join(), { term, answer });
+      setTimeout(() => answer(NOT_LEADER), 500);`,
+    ),
+    server(
+      '    this.#waiters.delete(index);',
+      `    const { client, seq } = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
+    this.#byRequest.get([client, seq].join())?.answer({ ok: true, result });
+    this.#byRequest.delete([client, seq].join());`,
+    ),
+  ]),
+  vary('commands-as-lists', 'A command is a list of values, without the names of the fields.', [
+    server(
+      'JSON.stringify(args)',
+      'JSON.stringify([args.client, args.seq, ...Object.values(args.operation)])',
+    ),
+    server('JSON.parse(command) as RequestArgs', 'decode(command)'),
+    server(
+      'export default class',
+      `function decode(command: string): RequestArgs {
+  const [client, seq, kind, key, value, to] = JSON.parse(command);
+  return { client, seq, operation: { kind, key, value, from: value, to } };
+}
+
+export default class`,
+    ),
+  ]),
+  vary('backs-off', 'The pause between rounds doubles up to a second.', [
+    client(
+      'sleep(PAUSE_MS)',
+      'sleep(Math.min(1000, PAUSE_MS * 2 ** (attempt / peers.length - 1)))',
+    ),
+  ]),
+  vary('strict', 'Throws when the grader breaks a promise of the contract.', [
+    server(
+      '    const result = command === null',
+      `    if (index !== this.#applied + 1) throw new Error('an entry out of order');
+    const result = command === null`,
+    ),
+    server(
+      '    const snapshot = JSON.parse(data)',
+      `    if (index <= this.#applied) throw new Error('a snapshot that is not ahead');
+    const snapshot = JSON.parse(data)`,
+    ),
+    client('  #seq = 0;', '  #seq = 0;\n  #isBusy = false;'),
+    client(
+      '    const { id, peers } = this.#node;',
+      `    if (this.#isBusy) throw new Error('a second call at a time');
+    if (Object.values(operation).some((field) => typeof field !== 'string'))
+      throw new Error('an argument that is no string');
+    this.#isBusy = true;
+    const { id, peers } = this.#node;
+    if (peers.some((peer) => !peer.startsWith('n'))) throw new Error('a peer that is no server');`,
+    ),
+    client(
+      'if (reply.ok) return reply.result;',
+      'this.#isBusy = !reply.ok;\n        if (reply.ok) return reply.result;',
+    ),
   ]),
   ...onOtherRafts,
 ];

@@ -11,3 +11,6 @@ export const RANDOM_A = { test: 6, grade: 60 };
 export const RANDOM_B = { test: 12, grade: 100 };
 export const RANDOM_C = { test: 8, grade: 60 };
 export const RANDOM_D = { test: 10, grade: 100 };
+/** The swarm, with short and with long series of operations. */
+export const SWARM = { test: 24, grade: 100 };
+export const LONG_SWARM = { test: 12, grade: 60 };

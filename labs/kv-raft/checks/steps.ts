@@ -1,12 +1,27 @@
 /** Steps that several scenarios share. */
 
 import type { Cluster, NodeId, WireMessage } from 'faultlab';
-import { dropFirst, healAll } from '../../kit/faults.ts';
+import { cutBetween, dropFirst, healAll } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
 import type { Operation, Reply, RequestArgs } from '../contract.ts';
+import { SLOWEST_CLOCK_RATE } from './envelope.ts';
+import { finish } from './final-checks.ts';
 import type { KvRaftContract } from './types.ts';
-import { kvWorkload } from './workload.ts';
+import { ANSWER_WITHIN_MS, kvWorkload } from './workload.ts';
 
-const isRequest = (message: WireMessage) =>
+/** Keys and values that a format of commands or snapshots may mangle. */
+export const ODD_TEXTS = [
+  ' two  words ',
+  'a:b,c;d|e=f/g#h',
+  '"quoted" \\ \'',
+  'line\nbreak\ttab',
+  'Grüße 😀',
+  '{"kind":"get"}',
+  'null',
+  '007',
+];
+
+export const isRequest = (message: WireMessage) =>
   message.kind === 'request' && message.method === 'request';
 export const isSuccessReply = (message: WireMessage) =>
   message.kind === 'reply' && message.method === 'request' && (message.body as Reply)?.ok === true;
@@ -37,14 +52,91 @@ export function startWithLeader(cluster: Cluster<KvRaftContract>) {
   return { workload, x, leader: workload.awaitLeader() };
 }
 
+/** Lets each client put a value, so that it knows the leader and has a session. Returns the leader. */
+export function introduceClients(cluster: Cluster<KvRaftContract>): NodeId {
+  const workload = kvWorkload(cluster);
+  workload.awaitLeader();
+  for (const client of cluster.clients) workload.put(client, workload.keys[0]);
+  workload.settle();
+  return workload.awaitLeader();
+}
+
+/** Cuts a leader and some clients off from everybody else. Returns the other servers. */
+export function strand(
+  cluster: Cluster<KvRaftContract>,
+  leader: NodeId,
+  clients: readonly NodeId[],
+): NodeId[] {
+  const others = without(cluster.nodes, leader);
+  cluster.partition([leader, ...clients], [...others, ...without(cluster.clients, ...clients)]);
+  return others;
+}
+
+/** Nearly stops the clocks of these nodes, so that none of their timeouts ends a wait. */
+export function slowClocks(cluster: Cluster<KvRaftContract>, nodes: readonly NodeId[]): void {
+  for (const node of nodes) cluster.clockRate(node, SLOWEST_CLOCK_RATE);
+}
+
+export function resetClocks(cluster: Cluster<KvRaftContract>): void {
+  for (const node of [...cluster.nodes, ...cluster.clients]) cluster.clockRate(node, 1);
+}
+
+/** Waits for operations that began on a slow clock: a timer keeps the rate at which it was set. */
+export function settleSlowClients(cluster: Cluster<KvRaftContract>): void {
+  kvWorkload(cluster).settle(ANSWER_WITHIN_MS / SLOWEST_CLOCK_RATE);
+}
+
+/** Restarts a server, which also ends the timers that it has set on a slow clock. */
+export function reboot(cluster: Cluster<KvRaftContract>, server: NodeId): void {
+  cluster.crash(server);
+  cluster.restart(server);
+}
+
+/**
+ * Lets a stranded leader hear what has become of its entries, while its clients reach nobody else.
+ * Then ends all faults, and waits for these clients.
+ */
+export function rejoinStranded(
+  cluster: Cluster<KvRaftContract>,
+  leader: NodeId,
+  clients: readonly NodeId[],
+): void {
+  const workload = kvWorkload(cluster);
+  resetClocks(cluster);
+  cluster.heal();
+  cutBetween(cluster, without(cluster.nodes, leader), clients);
+  cluster.note(`${leader} hears of what the others have put in its place`);
+  const { highestApplied } = workload;
+  const hasCaughtUp = () => (workload.state(leader)?.applied ?? 0) >= highestApplied;
+  cluster.runUntil(hasCaughtUp, ANSWER_WITHIN_MS);
+  cluster.run(100);
+  reboot(cluster, leader);
+  cluster.heal();
+  settleSlowClients(cluster);
+}
+
+/** Makes `heir` the leader of three servers, with its memory intact: only its log can win a vote. */
+export function handOver(cluster: Cluster<KvRaftContract>, heir: NodeId, writer: NodeId): void {
+  const workload = kvWorkload(cluster);
+  const leader = workload.awaitLeader();
+  if (leader === heir) return;
+  const [other = ''] = without(cluster.nodes, leader, heir);
+  cluster.crash(other);
+  workload.putAndWait(writer, workload.keys[3]);
+  cluster.crash(leader);
+  cluster.restart(other);
+  workload.awaitLeader([heir, other]);
+  cluster.restart(leader);
+}
+
 /** Ends a random plan: heals all faults and runs the final checks. */
 export function healAndFinish(cluster: Cluster<KvRaftContract>): void {
   healAll(cluster);
-  kvWorkload(cluster).finish();
+  finish(cluster);
 }
 
 /** Reads a key, so that the history shows what became of it, and runs the final checks. */
 export function readAndFinish(cluster: Cluster<KvRaftContract>, client: NodeId, key: string): void {
   kvWorkload(cluster).get(client, key);
-  kvWorkload(cluster).finish();
+  finish(cluster);
 }

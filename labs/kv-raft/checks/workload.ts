@@ -1,26 +1,21 @@
 /**
- * The workload: it calls the student's client, records the history, and waits for the servers to
- * converge. It runs in callbacks of virtual time, so nothing happens until a scenario advances the
- * clock.
+ * The workload: it calls the student's client and records the history. It runs in callbacks of
+ * virtual time, so nothing happens until a scenario advances the clock.
  */
 
-import { type Cluster, kv as model, type NodeId, randomName, whyNotConverged } from 'faultlab';
+import { type Cluster, kv as model, type NodeId, randomName } from 'faultlab';
 import { awaitResult, expectResolved, runClosedLoop } from '../../kit/clients.ts';
-import { powerFailure } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import { leaderAmong } from '../../kit/nodes.ts';
-import { failWithoutLeader, type ReplicaState } from '../../kit/state-machines.ts';
+import { failWithoutLeader } from '../../kit/state-machines.ts';
 import { hasWritten, resultOf } from '../../kit/store-results.ts';
 import type { LogIndex, Operation, Result } from '../contract.ts';
-import type { KvRaftContract } from './types.ts';
+import type { KvRaftContract, ServerState } from './types.ts';
 
 /** Long enough for an election with split votes and a few attempts by the client. */
 export const ANSWER_WITHIN_MS = 6000;
 const ELECTION_WITHIN_MS = 4000;
-const CONVERGE_WITHIN_MS = 3000;
-/** How long the grader waits to confirm that an isolated leader does not answer a put. */
-const ISOLATION_MS = 100;
 
 interface PendingCall {
   readonly client: NodeId;
@@ -35,9 +30,9 @@ export function describeOperation(input: Operation): string {
     case 'get':
       return `get ${input.key}`;
     case 'cas':
-      return `cas ${input.key} from "${input.from}" to "${input.to}"`;
+      return `cas ${input.key} from ${JSON.stringify(input.from)} to ${JSON.stringify(input.to)}`;
     default:
-      return `${input.kind} ${input.key} "${input.value}"`;
+      return `${input.kind} ${input.key} ${JSON.stringify(input.value)}`;
   }
 }
 
@@ -72,13 +67,18 @@ export class KvWorkload {
     return this.#history.completed.map(({ callAt, returnAt }) => returnAt - callAt);
   }
 
-  /** The clients that are running. A shrunk run omits some. */
-  get #clients(): readonly NodeId[] {
-    return this.#cluster.clients.filter((client) => this.#cluster.isUp(client));
+  /** The keys of the operations that have ended. */
+  get usedKeys(): readonly string[] {
+    return [...new Set(this.#history.completed.map(({ input }) => input.key))];
+  }
+
+  /** The highest index that any server has applied. */
+  get highestApplied(): LogIndex {
+    return this.#highestApplied;
   }
 
   isBusy(client: NodeId): boolean {
-    return [...this.#history.pending].some((call) => call.client === client);
+    return this.#pendingOf([client]).length > 0;
   }
 
   /** A unique token. No token is a substring of another. */
@@ -132,7 +132,11 @@ export class KvWorkload {
   /** Invokes one operation and waits for its result, while other clients keep running. */
   callAndWait(client: NodeId, input: Operation, withinMs = ANSWER_WITHIN_MS): Result {
     const start = (then: (result: Result) => void) => this.invoke(client, input, then);
-    return awaitResult(this.#cluster, withinMs, start) ?? this.#failUnanswered(withinMs);
+    return awaitResult(this.#cluster, withinMs, start) ?? this.#failUnanswered([client], withinMs);
+  }
+
+  getAndWait(client: NodeId, key: string): string {
+    return this.callAndWait(client, { kind: 'get', key }).value ?? '';
   }
 
   /** Puts a new value, waits for the completion, and returns the value. */
@@ -152,15 +156,23 @@ export class KvWorkload {
 
   /** Waits until all operations have ended. */
   settle(withinMs = ANSWER_WITHIN_MS): void {
-    if (this.#cluster.runUntil(() => this.#history.pending.size === 0, withinMs)) {
-      this.#cluster.run(1); // lets the completion callbacks run
-      return;
-    }
-    this.#failUnanswered(withinMs);
+    this.settleClients(this.#cluster.clients, withinMs);
   }
 
-  #failUnanswered(withinMs: number): never {
-    const [first] = this.#history.pending;
+  /** Waits until the operations of these clients have ended. */
+  settleClients(clients: readonly NodeId[], withinMs = ANSWER_WITHIN_MS): void {
+    if (!this.#cluster.runUntil(() => this.#pendingOf(clients).length === 0, withinMs))
+      this.#failUnanswered(clients, withinMs);
+    this.#cluster.run(1); // lets the completion callbacks run
+  }
+
+  #pendingOf(clients: readonly NodeId[]): PendingCall[] {
+    return [...this.#history.pending].filter(({ client }) => clients.includes(client));
+  }
+
+  #failUnanswered(clients: readonly NodeId[], withinMs: number): never {
+    const pending = this.#pendingOf(clients);
+    const [first] = pending;
     const what = first
       ? `${first.client}: ${describeOperation(first.input)}, since ${formatSeconds(first.callAt)}`
       : '';
@@ -172,7 +184,7 @@ export class KvWorkload {
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every operation ends while a majority of the servers can be reached (contract, Kv)',
-      evidence: `${this.#history.pending.size} open for ${withinMs} ms, the first is ${what}: ${stage}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client) : ''}`,
+      evidence: `${pending.length} open for ${withinMs} ms, the first is ${what}: ${stage}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client) : ''}`,
       lookAt: this.#explainUnanswered(first),
     });
   }
@@ -211,7 +223,7 @@ export class KvWorkload {
     this.#cluster.run(ms);
   }
 
-  state(node: NodeId): ReplicaState | undefined {
+  state(node: NodeId): ServerState | undefined {
     return this.#cluster.inspect(node);
   }
 
@@ -228,102 +240,9 @@ export class KvWorkload {
     return failWithoutLeader(this.#cluster, evidence);
   }
 
-  /**
-   * Ends every scenario: checks that all operations complete, the servers converge, and the history
-   * is linearizable, including a final get of each key. The last client does these reads, because
-   * it has done little else and cannot answer from a cache.
-   */
-  finish(): void {
-    this.settle();
-    const keys = [...new Set(this.#history.completed.map(({ input }) => input.key))];
-    const reader = this.#clients.at(-1) as NodeId;
-    const read = () =>
-      new Map(keys.map((key) => [key, this.callAndWait(reader, { kind: 'get', key }).value ?? '']));
-    // Take the server that answers as the leader, whatever `inspect()` reports.
-    let leader: NodeId | undefined;
-    this.#cluster.filter((message) => {
-      if (message.kind === 'reply' && message.to === reader) leader = message.from;
-      return undefined;
-    });
-    const finalValues = read();
-    this.#cluster.filter(undefined);
-    this.expectConverged();
-    this.expectLinearizable();
-    this.#expectDumpMatches(finalValues);
-    this.#expectDurable(leader ?? this.awaitLeader(), finalValues, read);
-  }
-
-  /** Checks that `dump()` agrees with what clients read. */
-  #expectDumpMatches(finalValues: ReadonlyMap<string, string>): void {
-    const [node = ''] = this.#cluster.nodes;
-    const dump = this.#cluster.invoke(node, 'dump') ?? {};
-    for (const [key, value] of finalValues)
-      this.#cluster.expect((dump[key] ?? '') === value, {
-        kind: 'contract',
-        ruleId: 'not-held',
-        rule: 'dump() returns the keys as applied (contract, StateMachine)',
-        evidence: `the last get of ${key} gave "${value}", and ${node} holds "${dump[key] ?? ''}" there`,
-        lookAt: 'from where did the client get this value?',
-      });
-  }
-
-  /**
-   * Checks that acknowledged writes are durable on a majority: an isolated leader answers nobody,
-   * and after a power failure everything is still there without that leader's disk.
-   */
-  #expectDurable(
-    leader: NodeId,
-    finalValues: ReadonlyMap<string, string>,
-    read: () => ReadonlyMap<string, string>,
-  ): void {
-    const [writer = ''] = this.#clients;
-    const { nodes, clients } = this.#cluster;
-    const others = [...nodes, ...clients].filter((node) => node !== leader && node !== writer);
-    this.#cluster.partition([leader, writer], others);
-    const [key] = this.keys;
-    const value = this.newValue();
-    const applied = this.#highestApplied;
-    this.put(writer, key, value);
-    this.#cluster.run(ISOLATION_MS);
-    this.#cluster.expect(this.isBusy(writer), {
-      kind: 'safety',
-      ruleId: 'minority-answered',
-      rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
-      evidence: `${leader} reaches no other server, and ${writer} was told that its put of ${key} is done; meanwhile Raft has applied up to index ${this.#highestApplied}, from ${applied}`,
-      lookAt:
-        'on how many disks was the entry when Raft applied it? (--with-reference raft tests on the reference solution)',
-    });
-    powerFailure(this.#cluster, leader);
-    this.#cluster.heal();
-    this.#cluster.note(`the power fails, and ${leader}, which led, stays down`);
-    this.settle();
-    const expected = new Map(finalValues).set(key, value);
-    for (const [name, actual] of read())
-      this.#cluster.expect(expected.get(name) === actual, {
-        kind: 'safety',
-        ruleId: 'not-kept',
-        rule: 'What was answered is on the disks of a majority, and outlives a power failure (Raft §5.1, §5.3)',
-        evidence: `${name} was "${expected.get(name)}" before the power of all servers failed; without ${leader}, which led, it is "${actual}"`,
-        lookAt: 'on how many disks was the entry when its client was answered?',
-      });
-  }
-
   /** Checks the whole history, with pending operations as indeterminate. */
   expectLinearizable(): void {
     this.#cluster.expectLinearizable(model, this.#history.operations);
-  }
-
-  expectConverged(nodes: readonly NodeId[] = this.#cluster.nodes): void {
-    const states = () => new Map(nodes.map((node) => [node, this.#cluster.invoke(node, 'dump')]));
-    const isConverged = () => whyNotConverged(states()) === undefined;
-    this.#cluster.runUntil(isConverged, CONVERGE_WITHIN_MS);
-    this.#cluster.expect(isConverged(), {
-      kind: 'liveness',
-      ruleId: 'not-converged',
-      rule: 'Connected servers that are asked nothing come to one state (Raft §2)',
-      evidence: `after ${CONVERGE_WITHIN_MS} ms: ${whyNotConverged(states())}; ${this.describe(nodes)}`,
-      lookAt: 'what happens to the entries that a server applies while nobody waits for them?',
-    });
   }
 
   describe(nodes: readonly NodeId[] = this.#cluster.nodes): string {

@@ -2,18 +2,42 @@
 
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { expectSequentialResult } from '../../kit/clients.ts';
+import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { expectFast, expectNoFlood, expectOneRequestEach } from '../checks/costs.ts';
+import { finish } from '../checks/final-checks.ts';
 import { drawOperations, invokeOperation } from '../checks/operations.ts';
-import { RANDOM_A, SCRIPTED } from '../checks/seeds.ts';
-import { startWithLeader } from '../checks/steps.ts';
+import { expectUnanswered } from '../checks/persistent-faults.ts';
+import { LONG_RUN, RANDOM_A, SCRIPTED } from '../checks/seeds.ts';
+import {
+  introduceClients,
+  ODD_TEXTS,
+  reboot,
+  resetClocks,
+  settleSlowClients,
+  slowClocks,
+  startWithLeader,
+  strand,
+} from '../checks/steps.ts';
+import { operationOf } from '../checks/traffic.ts';
 import type { KvRaftContract } from '../checks/types.ts';
-import { describeOperation, kvWorkload } from '../checks/workload.ts';
+import { ANSWER_WITHIN_MS, describeOperation, kvWorkload } from '../checks/workload.ts';
 import type { Operation, Result } from '../contract.ts';
 
-function expectResult(cluster: Cluster<KvRaftContract>, input: Operation, expected: Result): void {
+const LONG_OUTAGE_MS = 120_000;
+
+const SEMANTICS_QUESTION =
+  'what does each kind of operation do to a key that holds something, and to one that is empty?';
+const ODD_TEXT_QUESTION =
+  'does apply get the very strings of the request, and does it compare and join them as strings?';
+
+function expectResult(
+  cluster: Cluster<KvRaftContract>,
+  input: Operation,
+  expected: Result,
+  lookAt = SEMANTICS_QUESTION,
+): void {
   const actual = kvWorkload(cluster).callAndWait(cluster.ids.c1, input);
-  const lookAt =
-    'what does each kind of operation do to a key that holds something, and to one that is empty?';
   expectSequentialResult(cluster, describeOperation(input), { actual, expected }, lookAt);
 }
 
@@ -43,7 +67,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       expect({ kind: 'get', key: y }, { value: c });
       expect({ kind: 'put', key: x, value: b }, {});
       expect({ kind: 'get', key: x }, { value: b });
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -58,13 +82,13 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       drawOperations([draw, ids], { durationMs: 2500 }),
     ),
     run(cluster) {
-      kvWorkload(cluster).finish();
+      finish(cluster);
     },
   },
   {
     id: 'A3',
     title: 'an operation is answered as soon as its entry is applied',
-    points: 3,
+    points: 2,
     nodes: { n: 3, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'what does the server do between applying an entry and replying?',
@@ -72,17 +96,9 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
-      const before = workload.completedCount;
-      for (let i = 0; i < 40; i++) workload.appendAndWait(c1, x);
-      const latencies = workload.latenciesMs.slice(before).toSorted((a, b) => a - b);
-      const median = latencies[latencies.length >> 1] ?? 0;
-      cluster.expect(median <= 45, {
-        kind: 'contract',
-        ruleId: 'slow',
-        rule: 'On a calm network half of all operations take at most 45 ms (handout, The contract)',
-        evidence: `of 40 appends the median took ${median.toFixed(1)} ms`,
-      });
-      workload.finish();
+      for (const kind of ['append', 'put', 'cas'] as const)
+        expectFast(cluster, kind, () => workload.callAndWait(c1, operationOf(cluster, kind, x)));
+      finish(cluster);
     },
   },
   {
@@ -93,27 +109,19 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     seeds: SCRIPTED,
     lookAt: 'which server does the next operation ask first?',
     run(cluster) {
-      const { workload, x } = startWithLeader(cluster);
-      for (const client of cluster.clients) workload.put(client, x);
-      workload.settle();
-      const [requests, answered] = [cluster.count('requests', 'request'), workload.completedCount];
-      workload.runRandomClients(1500);
-      workload.settle();
-      const requestsPerOperation =
-        (cluster.count('requests', 'request') - requests) / (workload.completedCount - answered);
-      cluster.expect(requestsPerOperation <= 1.2, {
-        kind: 'contract',
-        ruleId: 'leader-forgotten',
-        rule: 'While the leader stays, an operation takes one request (handout, The contract)',
-        evidence: `${workload.completedCount - answered} operations took ${requestsPerOperation.toFixed(2)} requests each`,
-      });
-      workload.finish();
+      const operate = () => kvWorkload(cluster).runRandomClients(800);
+      const leader = introduceClients(cluster);
+      expectOneRequestEach(cluster, operate);
+      reboot(cluster, leader);
+      introduceClients(cluster);
+      expectOneRequestEach(cluster, operate);
+      finish(cluster);
     },
   },
   {
     id: 'A5',
     title: 'a minority answers nobody, a majority everybody, and the two never differ',
-    points: 4,
+    points: 3,
     nodes: { n: 5, c: 4 },
     seeds: SCRIPTED,
     lookAt: 'may a server answer when it has proposed, or only when the entry is committed?',
@@ -149,7 +157,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
           : 'who said that the put was done, and what had been committed by then?',
       });
       cluster.heal();
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -161,26 +169,24 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     lookAt: 'how long does a client wait when every server has said that it does not lead?',
     run(cluster) {
       const workload = kvWorkload(cluster);
-      workload.awaitLeader();
-      for (const client of cluster.clients) workload.put(client, client);
-      workload.settle();
+      introduceClients(cluster);
       // Clients reach all servers; servers do not reach one another.
-      for (const from of cluster.nodes)
-        for (const to of cluster.nodes) if (from !== to) cluster.cut(from, to);
+      for (const server of cluster.nodes) cluster.cut(server, without(cluster.nodes, server));
       cluster.run(500);
-      const before = cluster.count('requests', 'request');
-      for (const client of cluster.clients) workload.put(client, client);
-      cluster.run(4000);
-      const requestsPerSecond =
-        (cluster.count('requests', 'request') - before) / 4 / cluster.clients.length;
-      cluster.expect(requestsPerSecond <= 80, {
-        kind: 'contract',
-        ruleId: 'flood',
-        rule: 'A client sends at most 80 requests a second (handout, The contract)',
-        evidence: `while no server led, each client sent ${requestsPerSecond.toFixed(0)} requests a second`,
-      });
+      // Duplicates of these operations are harmless: deduplication is part B.
+      const { c1, c2, c3 } = cluster.ids;
+      const [x, y, z] = workload.keys;
+      workload.get(c1, x);
+      workload.put(c2, y);
+      workload.invoke(c3, operationOf(cluster, 'failing cas', z));
+      expectNoFlood(cluster);
+      // A client must outlast refusals and silence, and still ask often enough afterwards.
+      cluster.run(LONG_OUTAGE_MS / 4);
+      crashAll(cluster);
+      cluster.run(LONG_OUTAGE_MS);
       cluster.heal();
-      workload.finish();
+      restartAll(cluster);
+      finish(cluster);
     },
   },
   {
@@ -200,7 +206,81 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
           workload.invoke(client, { kind: 'cas', key: x, from, to });
         workload.settle();
       }
-      workload.finish();
+      finish(cluster);
+    },
+  },
+  {
+    id: 'A8',
+    title: 'keys and values are any text, and a value can become empty again',
+    points: 1,
+    nodes: { n: 3, c: 2 },
+    seeds: LONG_RUN,
+    lookAt: 'does the command that apply decodes equal the request, whatever characters it has?',
+    run(cluster) {
+      const { x } = startWithLeader(cluster);
+      const expect = (input: Operation, expected: Result) =>
+        expectResult(cluster, input, expected, ODD_TEXT_QUESTION);
+      for (const text of ODD_TEXTS) {
+        const key = x + text;
+        expect({ kind: 'put', key, value: text }, {});
+        expect({ kind: 'append', key, value: text }, {});
+        expect({ kind: 'get', key }, { value: text + text });
+        expect({ kind: 'cas', key, from: text + text, to: text }, { done: true });
+      }
+      const key = x;
+      expect({ kind: 'put', key, value: '1.0' }, {});
+      expect({ kind: 'cas', key, from: '1', to: '2' }, { done: false });
+      expect({ kind: 'cas', key, from: '', to: '2' }, { done: false });
+      expect({ kind: 'put', key, value: '' }, {});
+      expect({ kind: 'get', key }, { value: '' });
+      expect({ kind: 'cas', key, from: '0', to: '2' }, { done: false });
+      expect({ kind: 'cas', key, from: '', to: '3' }, { done: true });
+      expect({ kind: 'cas', key, from: '3', to: '' }, { done: true });
+      finish(cluster);
+    },
+  },
+  {
+    id: 'A9',
+    title: 'a leader that is cut off answers nothing, however obvious the answer and long the wait',
+    points: 1,
+    nodes: { n: 3, c: 8 },
+    seeds: SCRIPTED,
+    lookAt: 'which answers does the handler give without an entry of the log?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1, c2, c3, c4, c5, c6, c7, c8: writer } = cluster.ids;
+      const [x, y, z, unwritten] = workload.keys;
+      const leader = introduceClients(cluster);
+      const [oldX, oldY] = [workload.putAndWait(writer, x), workload.putAndWait(writer, y)];
+      const stranded = without(cluster.clients, writer);
+      const others = strand(cluster, leader, stranded);
+      // On a slow clock the leader does not resign. On a right one, its timeouts end its waits.
+      slowClocks(cluster, cluster.seed % 2 === 1 ? [leader, ...stranded] : stranded);
+      const asked = new Map<NodeId, Operation>();
+      const ask = (client: NodeId, operation: Operation) => {
+        asked.set(client, operation);
+        workload.invoke(client, operation);
+      };
+      ask(c1, operationOf(cluster, 'put', z));
+      ask(c2, { kind: 'get', key: x });
+      workload.awaitLeader(others);
+      const newX = workload.putAndWait(writer, x);
+      for (const key of [y, unwritten]) workload.putAndWait(writer, key);
+      cluster.run(1);
+      ask(c3, { kind: 'get', key: x });
+      ask(c4, { kind: 'get', key: unwritten });
+      ask(c5, { kind: 'cas', key: x, from: newX, to: workload.newValue() });
+      ask(c6, { kind: 'cas', key: x, from: oldX, to: workload.newValue() });
+      ask(c7, { kind: 'put', key: y, value: oldY });
+      cluster.run(ANSWER_WITHIN_MS);
+      for (const [client, operation] of asked)
+        expectUnanswered(cluster, client, operation, [leader]);
+      resetClocks(cluster);
+      // The restart makes it forget who waits for its entries, which is a matter of part B.
+      reboot(cluster, leader);
+      cluster.heal();
+      settleSlowClients(cluster);
+      finish(cluster);
     },
   },
 ];

@@ -3,6 +3,7 @@
 import { planned, type Scenario } from 'faultlab';
 import { cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { finish } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { drawOperations } from '../checks/operations.ts';
 import { RANDOM_B, SCRIPTED_RACES } from '../checks/seeds.ts';
@@ -10,12 +11,14 @@ import {
   delayNextRequest,
   dropReplies,
   healAndFinish,
+  isRequest,
   isSuccessReply,
   readAndFinish,
   startWithLeader,
 } from '../checks/steps.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
+import { staleEntries } from './b-stale-entries.ts';
 
 export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
   {
@@ -33,7 +36,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       workload.appendAndWait(c1, x);
       workload.get(c1, x);
       cluster.sometimes('a reply was lost', cluster.faultCount('filtered') > 0);
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -57,7 +60,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
   {
     id: 'B3',
     title: 'an operation that a leader committed but could not answer happens once',
-    points: 4,
+    points: 3,
     nodes: { n: 3, c: 2 },
     seeds: SCRIPTED_RACES,
     lookAt: 'who else must know what a client was answered, besides the leader of that moment?',
@@ -81,13 +84,13 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       workload.get(c1, x);
       workload.settle();
       cluster.restart(leader);
-      workload.finish();
+      finish(cluster);
     },
   },
   {
     id: 'B4',
     title: 'a deposed leader does not answer a client because of the entry of another',
-    points: 4,
+    points: 3,
     nodes: { n: 3, c: 3 },
     seeds: SCRIPTED_RACES,
     lookAt: 'is the entry that was applied at this index the one that this client waits for?',
@@ -127,7 +130,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
   {
     id: 'B5',
     title: 'an old request that arrives late changes nothing',
-    points: 4,
+    points: 3,
     nodes: { n: 3, c: 2 },
     seeds: SCRIPTED_RACES,
     lookAt: 'what happens to a request older than the last one that was done?',
@@ -159,6 +162,11 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       cluster.run(200);
       powerFailure(cluster);
       cluster.filter(undefined);
+      // The retry reaches a leader that has the first entry in its log, and has not applied it.
+      for (const node of cluster.nodes) cluster.invoke(node, 'stall');
+      workload.awaitLeader();
+      cluster.run(1500);
+      for (const node of cluster.nodes) cluster.invoke(node, 'unstall');
       workload.settle();
       readAndFinish(cluster, c2, x);
     },
@@ -166,7 +174,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
   {
     id: 'B7',
     title: 'with a fifth of all messages lost there is one history',
-    points: 3,
+    points: 2,
     nodes: { n: 3, c: 4 },
     seeds: RANDOM_B,
     lookAt: 'which attempts belong together, and which of their answers counts?',
@@ -179,7 +187,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
   {
     id: 'B8',
     title: 'through crashes, partitions, pauses and loss there is one history',
-    points: 4,
+    points: 3,
     nodes: { n: 5, c: 4 },
     seeds: RANDOM_B,
     lookAt:
@@ -219,7 +227,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       cluster.note(`${c2} has overwritten what the cas of ${c1} wrote; ${c1} asks again`);
       workload.settle();
       cluster.sometimes('the reply to a cas was lost', isCasExecuted);
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -258,7 +266,14 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
         dropReplies(cluster, i % 2);
         workload.callAndWait(c1, { kind: 'append', key: x, value });
       }
+      // A server that proposes several requests at once may get both copies into one entry.
+      cluster.filter((message) => (isRequest(message) ? { duplicateAfterMs: 0.1 } : undefined));
+      for (let i = 0; i < 8; i++) {
+        for (const client of cluster.clients) workload.append(client, x);
+        workload.settle();
+      }
       readAndFinish(cluster, c1, x);
     },
   },
+  ...staleEntries,
 ];

@@ -1,17 +1,32 @@
 /** Part C: snapshots of a server's whole state (Raft §7, §8). */
 
 import { type Cluster, type NodeId, planned, randomName, type Scenario } from 'faultlab';
-import { healAll, powerFailure } from '../../kit/faults.ts';
+import { cutBetween, healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { DISK_BYTES_MAX } from '../checks/costs.ts';
+import { expectConverged, finish } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
-import { LONG_RUN, RANDOM_C, SCRIPTED } from '../checks/seeds.ts';
-import { isSuccessReply, readAndFinish } from '../checks/steps.ts';
+import { LONG_RUN, LONG_SWARM, RANDOM_C, SCRIPTED } from '../checks/seeds.ts';
+import {
+  handOver,
+  introduceClients,
+  isRequest,
+  isSuccessReply,
+  ODD_TEXTS,
+  readAndFinish,
+  reboot,
+  rejoinStranded,
+  slowClocks,
+  strand,
+} from '../checks/steps.ts';
+import { briskSwarm } from '../checks/swarm.ts';
+import { operationOf } from '../checks/traffic.ts';
 import type { KvRaftContract } from '../checks/types.ts';
-import { kvWorkload } from '../checks/workload.ts';
-import { SNAPSHOT_EVERY } from '../contract.ts';
+import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
+import { type Operation, SNAPSHOT_EVERY } from '../contract.ts';
 
-/** Enough for 50 entries, a snapshot of a few keys and Raft's own state, with a margin. */
-const DISK_BYTES_MAX = 40_000;
+/** Allows for a server that leaves out no-ops, or takes its snapshot just after `apply`. */
+const ENTRIES_WITHOUT_SNAPSHOT_MAX = SNAPSHOT_EVERY + 10;
 
 /** Performs `count` puts on all keys but the first. They grow the log but not the state. */
 function overwrite(
@@ -21,12 +36,63 @@ function overwrite(
 ) {
   const workload = kvWorkload(cluster);
   const [, ...keys] = workload.keys;
-  for (let i = 0; i < count; i++)
+  for (let i = 0; i < count; i++) {
     workload.callAndWait(clients[i % clients.length] as NodeId, {
       kind: 'put',
       key: keys[i % keys.length] as string,
       value: workload.newValue().padStart(60, 'v'),
     });
+    expectRecentSnapshots(cluster);
+  }
+}
+
+function expectRecentSnapshots(cluster: Cluster<KvRaftContract>): void {
+  for (const node of cluster.nodes) {
+    const { applied = 0, snapshotIndex = 0 } = cluster.inspect(node) ?? {};
+    if (applied - snapshotIndex <= ENTRIES_WITHOUT_SNAPSHOT_MAX) continue;
+    cluster.fail({
+      kind: 'contract',
+      ruleId: 'snapshot-late',
+      rule: `A server takes a snapshot at least every ${SNAPSHOT_EVERY} applied entries (contract, SNAPSHOT_EVERY)`,
+      evidence: `${node} has applied index ${applied}, and ${snapshotIndex === 0 ? 'has taken no snapshot' : `its last snapshot is of index ${snapshotIndex}`}`,
+      lookAt: `what decides on ${node} that a snapshot is due, and does every entry get that far in apply?`,
+    });
+  }
+}
+
+/** Has an operation executed, and cuts its client off before the reply. So it has one entry. */
+function executeUnanswered(
+  cluster: Cluster<KvRaftContract>,
+  client: NodeId,
+  operation: Operation,
+): void {
+  let isExecuted = false;
+  cluster.filter((message) => {
+    if (message.to !== client || !isSuccessReply(message)) return undefined;
+    isExecuted = true;
+    return 'drop';
+  });
+  kvWorkload(cluster).invoke(client, operation);
+  cluster.runUntil(() => isExecuted, ANSWER_WITHIN_MS);
+  cluster.filter(undefined);
+  cluster.isolate(client);
+}
+
+/** Appends until an entry sets off a snapshot, and cuts the client off before that one's reply. */
+function appendUntilSnapshot(cluster: Cluster<KvRaftContract>, client: NodeId, key: string): void {
+  const workload = kvWorkload(cluster);
+  const leader = workload.awaitLeader();
+  const snapshotIndex = () => workload.state(leader)?.snapshotIndex;
+  const before = snapshotIndex();
+  cluster.filter((message) => (isSuccessReply(message) ? 10 : undefined));
+  for (let i = 0; i < ENTRIES_WITHOUT_SNAPSHOT_MAX && snapshotIndex() === before; i++) {
+    workload.settle();
+    workload.append(client, key);
+    const isOver = () => !workload.isBusy(client) || snapshotIndex() !== before;
+    cluster.runUntil(isOver, ANSWER_WITHIN_MS);
+  }
+  cluster.filter(undefined);
+  cluster.isolate(client);
 }
 
 function expectSmallDisks(cluster: Cluster<KvRaftContract>, activity: string): void {
@@ -35,14 +101,14 @@ function expectSmallDisks(cluster: Cluster<KvRaftContract>, activity: string): v
     cluster.expect(sizeBytes <= DISK_BYTES_MAX, {
       kind: 'contract',
       ruleId: 'disk-grows',
-      rule: `There is a snapshot at least every ${SNAPSHOT_EVERY} entries, and it grows only with the keys and clients (contract, SNAPSHOT_EVERY)`,
+      rule: 'The files of a server grow only with its keys and clients (handout, The contract)',
       evidence: `after ${activity}, the files of ${node} hold ${sizeBytes} bytes; at most ${DISK_BYTES_MAX} are needed; the others: ${without(
         cluster.nodes,
         node,
       )
         .map((other) => `${other} ${cluster.diskBytes(other)}`)
         .join(', ')}`,
-      lookAt: `when did ${node} take its last snapshot, and what is in there that nobody will ask for again?`,
+      lookAt: `what is in the snapshot of ${node} that nobody will ask for again?`,
     });
   }
 }
@@ -51,17 +117,20 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
   {
     id: 'C1',
     title: 'the log does not grow with the operations',
-    points: 4,
+    points: 3,
     nodes: { n: 3, c: 2 },
     seeds: LONG_RUN,
     lookAt: 'who calls snapshot(), when, and with which index?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       workload.awaitLeader();
-      overwrite(cluster, 400);
+      overwrite(cluster, 330);
+      // The entries of repeated requests count as well.
+      cluster.filter((message) => (isRequest(message) ? { duplicateAfterMs: 1 } : undefined));
+      overwrite(cluster, 70);
       cluster.run(300);
       expectSmallDisks(cluster, '400 puts to three keys');
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -76,10 +145,12 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const { c1, c2 } = cluster.ids;
       workload.awaitLeader();
       for (const key of workload.keys) workload.appendAndWait(c1, key);
+      for (const text of ODD_TEXTS)
+        workload.callAndWait(c1, { kind: 'put', key: workload.keys[0] + text, value: text });
       overwrite(cluster, SNAPSHOT_EVERY + cluster.draw.int(0, SNAPSHOT_EVERY));
       powerFailure(cluster);
       for (const key of workload.keys) workload.callAndWait(c2, { kind: 'get', key });
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -108,6 +179,12 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       powerFailure(cluster);
       cluster.filter(undefined);
       workload.settle();
+      // This time the request is the very last that the snapshots cover.
+      appendUntilSnapshot(cluster, c1, x);
+      cluster.run(300);
+      powerFailure(cluster);
+      cluster.heal();
+      workload.settle();
       readAndFinish(cluster, c2, x);
     },
   },
@@ -126,11 +203,15 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const leader = workload.awaitLeader();
       const [isolated, other] = without(cluster.nodes, leader) as [NodeId, NodeId];
       for (const key of [y, x]) workload.appendAndWait(c1, key);
+      const cleared = randomName(cluster, 'v');
+      workload.putAndWait(c1, cleared);
+      expectConverged(cluster);
       cluster.isolate(isolated);
+      workload.callAndWait(c1, { kind: 'put', key: cleared, value: '' });
       overwrite(cluster, 3 * SNAPSHOT_EVERY, [c2]);
       workload.appendAndWait(c1, x);
       cluster.heal();
-      workload.expectConverged();
+      expectConverged(cluster);
       // Every majority now includes the server that was isolated.
       cluster.crash(other);
       workload.callAndWait(c1, { kind: 'get', key: x });
@@ -140,13 +221,13 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       workload.get(c1, y);
       workload.settle();
       cluster.restart(leader);
-      workload.finish();
+      finish(cluster);
     },
   },
   {
     id: 'C5',
     title: 'with snapshots, through crashes and loss, there is one history',
-    points: 5,
+    points: 3,
     nodes: { n: 3, c: 5 },
     seeds: RANDOM_C,
     lookAt: 'in which state was the server that answered, and which requests did it know?',
@@ -162,8 +243,72 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       const workload = kvWorkload(cluster);
       healAll(cluster);
-      workload.finish();
+      finish(cluster);
       expectSmallDisks(cluster, `${workload.completedCount} operations`);
     },
+  },
+  {
+    id: 'C6',
+    title: 'a deposed leader that gets a snapshot tells nobody that their lost write is done',
+    points: 1,
+    nodes: { n: 3, c: 4 },
+    seeds: SCRIPTED,
+    lookAt: 'what does a snapshot say about the entries that this server had proposed?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1, c2, c3, c4: writer } = cluster.ids;
+      const [x] = workload.keys;
+      const leader = introduceClients(cluster);
+      const stranded = [c1, c2, c3];
+      const others = strand(cluster, leader, stranded);
+      slowClocks(cluster, [leader, ...stranded]);
+      workload.append(c1, x);
+      workload.invoke(c2, operationOf(cluster, 'cas', randomName(cluster, 'v')));
+      workload.get(c3, x);
+      workload.awaitLeader(others);
+      overwrite(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
+      rejoinStranded(cluster, leader, stranded);
+      finish(cluster);
+    },
+  },
+  {
+    id: 'C7',
+    title: 'a server that knows a request only from snapshots gives its first answer again',
+    points: 1,
+    nodes: { n: 3, c: 4 },
+    seeds: SCRIPTED,
+    lookAt: 'after restore, does a server know of each client what the others know?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1, c2, c3, c4: writer } = cluster.ids;
+      const [x] = workload.keys;
+      const [heir = ''] = without(cluster.nodes, introduceClients(cluster));
+      expectConverged(cluster);
+      cluster.isolate(heir);
+      const key = randomName(cluster, 'v');
+      const [first, second] = [workload.newValue(), workload.newValue()];
+      executeUnanswered(cluster, c1, operationOf(cluster, 'append', x));
+      executeUnanswered(cluster, c2, { kind: 'cas', key, from: '', to: first });
+      executeUnanswered(cluster, c3, { kind: 'cas', key, from: second, to: workload.newValue() });
+      workload.callAndWait(writer, { kind: 'put', key, value: second });
+      overwrite(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
+      cluster.heal();
+      cutBetween(cluster, cluster.nodes, [c1, c2, c3]);
+      expectConverged(cluster);
+      overwrite(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
+      // In half of the runs, it also restores a snapshot that it has made of a restored state.
+      if (cluster.seed % 2 === 0) reboot(cluster, heir);
+      handOver(cluster, heir, writer);
+      cluster.heal();
+      finish(cluster);
+    },
+  },
+  {
+    id: 'C8',
+    title: 'under any mix of faults, snapshots lose nothing and repeat nothing',
+    points: 1,
+    seeds: LONG_SWARM,
+    lookAt: 'which snapshot had the server restored, and what did it know of this client then?',
+    ...briskSwarm({ count: [10, 40] }),
   },
 ];

@@ -1,13 +1,22 @@
 /** Part D: linearizable reads that write nothing to the log (Raft §8; thesis §6.4). */
 
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
-import { healAll } from '../../kit/faults.ts';
+import { healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { expectFast, expectOneRequestEach } from '../checks/costs.ts';
+import { SLOWEST_CLOCK_RATE } from '../checks/envelope.ts';
+import { finish } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
-import { RANDOM_D, SCRIPTED_RACES } from '../checks/seeds.ts';
-import { startWithLeader } from '../checks/steps.ts';
+import { RANDOM_D, SCRIPTED, SCRIPTED_RACES, SWARM } from '../checks/seeds.ts';
+import { introduceClients, reboot, resetClocks, startWithLeader } from '../checks/steps.ts';
+import { briskSwarm } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
-import { kvWorkload } from '../checks/workload.ts';
+import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
+import { SNAPSHOT_EVERY } from '../contract.ts';
+
+const SLOW_READER_RATE = 0.1;
+/** Longer than a commit takes, and so short that no client times out behind three writes. */
+const APPLY_MS = 25;
 
 /**
  * Partitions the old leader away with one client that keeps reading, while another client writes
@@ -33,6 +42,34 @@ function readFromDeposedLeader(cluster: Cluster<KvRaftContract>, oldLeader: Node
   workload.settle();
 }
 
+/**
+ * Keeps the leader's state machine a few entries behind its log for as long as a get takes. No retry
+ * finds its index applied, so the get ends only if the server waits for that.
+ */
+function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
+  const workload = kvWorkload(cluster);
+  const [reader = '', ...writers] = cluster.clients;
+  const [x] = workload.keys;
+  const leader = introduceClients(cluster);
+  let isOver = false;
+  const write = (client: NodeId) => {
+    if (!isOver) workload.put(client, x, workload.newValue(), () => write(client));
+  };
+  const applyNext = () => {
+    if (isOver) return;
+    cluster.invoke(leader, 'applyNext');
+    cluster.after(APPLY_MS, applyNext);
+  };
+  cluster.invoke(leader, 'stall');
+  cluster.note(`${leader} takes ${APPLY_MS} ms for each entry, while others keep writing`);
+  applyNext();
+  for (const writer of writers) write(writer);
+  cluster.run(5 * APPLY_MS);
+  workload.getAndWait(reader, x);
+  isOver = true;
+  cluster.invoke(leader, 'unstall');
+}
+
 export const reads: readonly Scenario<KvRaftContract>[] = [
   {
     id: 'D1',
@@ -49,13 +86,21 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       const logLength = () => workload.state(leader)?.lastLogIndex ?? 0;
       const before = logLength();
       for (let i = 0; i < 50; i++)
-        workload.callAndWait(i % 2 === 0 ? c1 : c2, { kind: 'get', key: x });
+        workload.getAndWait(i % 2 === 0 ? c1 : c2, i % 3 === 0 ? workload.keys[1] : x);
       const added = logLength() - before;
       cluster.expect(added <= 5, {
         kind: 'contract',
         ruleId: 'reads-write',
         rule: 'A get writes nothing to the log (handout, Part D)',
         evidence: `50 gets added ${added} entries to the log of ${leader}`,
+      });
+      expectFast(cluster, 'get', () => workload.getAndWait(c1, x));
+      // The second get of each pair arrives while the first is being confirmed.
+      expectOneRequestEach(cluster, () => {
+        for (let i = 0; i < 10; i++) {
+          for (const client of [c1, c2]) workload.get(client, x);
+          workload.settle();
+        }
       });
       cluster.partition([leader, c1], [...without(cluster.nodes, leader), c2]);
       cluster.run(1000); // longer than any lease could be
@@ -71,7 +116,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       cluster.heal();
       // In a Raft without no-op entries, a new leader needs this write to learn the commit index.
       workload.putAndWait(c2, x);
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -86,7 +131,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
       readFromDeposedLeader(cluster, oldLeader);
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -119,7 +164,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         workload.settle();
         cluster.restart(leader);
       }
-      workload.finish();
+      finish(cluster);
     },
   },
   {
@@ -133,12 +178,15 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
-      workload.callAndWait(c1, { kind: 'get', key: x });
-      cluster.clockRate(oldLeader, cluster.draw.pick([0.1, 0.25]));
+      cluster.clockRate(oldLeader, cluster.seed % 2 === 1 ? SLOWEST_CLOCK_RATE : 0.1);
+      // A lease may begin with a write or with a read, and may be measured by a timer.
+      workload.putAndWait(c1, x);
+      workload.getAndWait(c1, x);
       cluster.jumpClock(oldLeader, -cluster.draw.int(5_000, 60_000));
       readFromDeposedLeader(cluster, oldLeader);
-      cluster.clockRate(oldLeader, 1);
-      workload.finish();
+      resetClocks(cluster);
+      reboot(cluster, oldLeader);
+      finish(cluster);
     },
   },
   {
@@ -163,13 +211,13 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         cluster.resume(oldLeader);
         workload.settle();
       }
-      workload.finish();
+      finish(cluster);
     },
   },
   {
     id: 'D6',
     title: 'under clock skew, pauses and partitions no read is stale',
-    points: 5,
+    points: 3,
     nodes: { n: 5, c: 4 },
     seeds: RANDOM_D,
     lookAt: 'which server answered this get, and what made it sure?',
@@ -185,7 +233,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       healAll(cluster);
       for (const node of cluster.nodes) cluster.clockRate(node, 1);
-      kvWorkload(cluster).finish();
+      finish(cluster);
     },
   },
   {
@@ -231,7 +279,53 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       cluster.heal();
       for (const node of [oldLeader, ...stranded]) cluster.clockRate(node, 1);
       workload.settle(60_000); // timers that were set on a slow clock stay slow
-      workload.finish();
+      finish(cluster);
     },
+  },
+  {
+    id: 'D8',
+    title: 'a get waits until its index is applied, however slowly the entries come',
+    points: 1,
+    nodes: { n: 3, c: 4 },
+    seeds: SCRIPTED,
+    lookAt: 'what ends the wait of a get, and is its index applied by then?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const [writer = '', ...readers] = cluster.clients;
+      const [x] = workload.keys;
+      introduceClients(cluster);
+      // In half of the runs the servers first have a snapshot to restore.
+      const count = 5 + (cluster.seed % 2 === 0 ? SNAPSHOT_EVERY : 0);
+      for (let i = 0; i < count; i++) workload.appendAndWait(writer, x);
+      powerFailure(cluster);
+      for (const node of cluster.nodes) cluster.invoke(node, 'stall');
+      cluster.note('the servers have booted, and execute nothing yet');
+      workload.awaitLeader();
+      // Slow clocks keep the readers waiting for longer than a server's own timeout.
+      for (const reader of readers) cluster.clockRate(reader, SLOW_READER_RATE);
+      for (const reader of readers) workload.get(reader, x);
+      cluster.run(2800);
+      cluster.note('the servers begin to execute, one entry at a time');
+      for (let i = 0; i < count + cluster.clients.length; i++) {
+        for (const node of cluster.nodes) cluster.invoke(node, 'applyNext');
+        cluster.run(20);
+      }
+      for (const node of cluster.nodes) cluster.invoke(node, 'unstall');
+      resetClocks(cluster);
+      workload.settle(ANSWER_WITHIN_MS / SLOW_READER_RATE);
+      readBehindWrites(cluster);
+      finish(cluster);
+    },
+  },
+  {
+    id: 'D9',
+    title: 'under any mix of faults, no read is stale',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'what had the server applied when it answered this get, and who had confirmed it?',
+    ...briskSwarm({
+      kinds: [['get'], ['get', 'append'], ['get', 'get', 'put', 'cas'], ['stall']],
+      count: [3, 10],
+    }),
   },
 ];

@@ -2,9 +2,11 @@
 
 import { clientsOf, type Draw, type Hunt, type NodeId, type NodeIds, planned } from 'faultlab';
 import { healAll } from '../../kit/faults.ts';
+import { envelope } from '../checks/envelope.ts';
+import { finish } from '../checks/final-checks.ts';
 import { actions, type KvFault, type KvStep, randomPlan } from '../checks/nemesis.ts';
+import { briskSwarm, swarmOver } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
-import { kvWorkload } from '../checks/workload.ts';
 
 const FAULTS: readonly KvFault[] = ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'];
 
@@ -47,7 +49,7 @@ const common = {
   run(cluster) {
     for (const node of cluster.nodes) cluster.disarm(node);
     healAll(cluster);
-    kvWorkload(cluster).finish();
+    finish(cluster);
   },
 } satisfies Partial<Hunt<KvRaftContract>>;
 
@@ -63,5 +65,19 @@ export const hunts: readonly Hunt<KvRaftContract>[] = [
     id: 'H2',
     title: 'five servers, and power that fails between disk and answer',
     nodes: { n: 5, c: 4 },
+  },
+  {
+    id: 'H3',
+    title: 'any mix of short faults',
+    needs: common.needs,
+    lookAt: common.lookAt,
+    ...briskSwarm(),
+  },
+  {
+    id: 'H4',
+    title: 'any mix of faults, up to the limits of the contract',
+    needs: common.needs,
+    lookAt: common.lookAt,
+    ...swarmOver(envelope),
   },
 ];

@@ -15,6 +15,8 @@ class ServerProgram {
   readonly #raft: RaftNode;
   readonly #server: Server;
   #applied = 0;
+  #snapshotIndex = 0;
+  #readIndexMs = 0;
   /** What Raft has given out while the state machine is stalled. */
   #backlog: (() => void)[] | undefined;
 
@@ -30,6 +32,7 @@ class ServerProgram {
       restore: (snapshot: { index: number; data: string }) =>
         this.#inTurn(() => {
           this.#server.restore(snapshot);
+          this.#snapshotIndex = snapshot.index;
           this.#reached('restored', snapshot.index);
         }),
     };
@@ -45,8 +48,16 @@ class ServerProgram {
     this.#raft = new RaftNode(context as never);
     this.#server = new Server(node, {
       propose: (command) => this.#raft.propose(command),
-      snapshot: (index, data) => this.#raft.snapshot(index, data),
-      readIndex: () => this.#raft.readIndex(),
+      snapshot: (index, data) => {
+        this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
+        this.#raft.snapshot(index, data);
+      },
+      readIndex: async () => {
+        const startMs = performance.now();
+        const index = await this.#raft.readIndex();
+        this.#readIndexMs += performance.now() - startMs;
+        return index;
+      },
     });
   }
 
@@ -70,6 +81,11 @@ class ServerProgram {
     this.#backlog ??= [];
   }
 
+  /** Executes the oldest entry or snapshot that has come meanwhile, and stays stalled. */
+  applyNext(): void {
+    this.#backlog?.shift()?.();
+  }
+
   /** Executes what has come meanwhile, and continues. */
   unstall(): void {
     const backlog = this.#backlog ?? [];
@@ -77,8 +93,13 @@ class ServerProgram {
     for (const work of backlog) work();
   }
 
+  /** How long all calls of `readIndex` have taken. The latency of a get is judged without it. */
+  readIndexMs(): number {
+    return this.#readIndexMs;
+  }
+
   inspect() {
-    return { ...this.#raft.inspect(), applied: this.#applied };
+    return { ...this.#raft.inspect(), applied: this.#applied, snapshotIndex: this.#snapshotIndex };
   }
 
   dump(): Readonly<Record<string, string>> {

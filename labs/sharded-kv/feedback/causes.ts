@@ -4,13 +4,11 @@
  */
 import { formatTimestamp } from '../../kit/calls.ts';
 import { between, type Exchange, mentions } from '../../kit/exchanges.ts';
+import { isAccepted, isOk, requestIn } from '../../kit/store-requests.ts';
 import {
   type AppliedStep,
   type ClientCall,
   hasEffect,
-  isAccepted,
-  isOk,
-  requestIn,
   type StoreTrace,
 } from '../../kit/store-trace.ts';
 import { groupOf } from '../checks/observed-state.ts';

@@ -12,14 +12,8 @@ import {
   suspectsOf,
   timelineOf,
 } from '../../kit/store-diagnosis.ts';
-import {
-  type AppliedStep,
-  type ClientCall,
-  isAccepted,
-  requestIn,
-  StoreTrace,
-  tryParseJson,
-} from '../../kit/store-trace.ts';
+import { isAccepted, requestIn, tryParseJson } from '../../kit/store-requests.ts';
+import { type AppliedStep, type ClientCall, StoreTrace } from '../../kit/store-trace.ts';
 import { groupOf } from '../checks/observed-state.ts';
 import { type Config, type MoveArgs, NO_CONFIG, shardIn, TICKS } from '../contract.ts';
 import {
@@ -36,7 +30,7 @@ const TIMESTAMP_RULES = /snapshot|future|backwards|repeatable|half-a-transaction
 
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const { finding, about } = run;
-  const store = new StoreTrace(run, (value) => summarize(run, value));
+  const store = new StoreTrace(run, { summarize: (value) => summarize(run, value) });
   const calls = about.operations.flatMap((operation) => store.callAt(operation));
   if (calls.length > 0) return diagnoseOperations(run, store, calls);
   switch (finding.ruleId) {

@@ -1,0 +1,83 @@
+/** The contract of the lab. The handout lists these sentences. */
+import type { SimulatedClause } from 'faultlab';
+import { SNAPSHOT_EVERY } from '../contract.ts';
+import { DISK_BYTES_MAX, MEDIAN_LATENCY_MS, REQUESTS_PER_SECOND_MAX } from './costs.ts';
+import { finish } from './final-checks.ts';
+import { expectMajorityAnswers, expectMinoritySilent } from './persistent-faults.ts';
+import { stopTraffic } from './traffic.ts';
+import type { KvRaftContract } from './types.ts';
+import { ANSWER_WITHIN_MS } from './workload.ts';
+
+const WITH_MAJORITY = 'While a client reaches a connected majority of the servers';
+const WHEN_CALM = 'On a calm network';
+
+export const clauses: readonly SimulatedClause<KvRaftContract>[] = [
+  {
+    id: 'linearizability',
+    text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**. So an operation takes effect **once**, whatever was lost or repeated on the way.',
+    rules: ['linearizability', 'one-client'],
+    // `finish` also checks convergence and durability, which need the values of its last reads.
+    afterRecovery(cluster) {
+      stopTraffic(cluster);
+      finish(cluster);
+    },
+  },
+  {
+    id: 'resolves',
+    text: 'An operation neither fails nor answers "maybe": a client asks until it knows.',
+    rules: ['rejected', 'unknown-result'],
+  },
+  {
+    id: 'one-state',
+    text: '**Servers that have applied the same log hold the same keys.** This is checked at every event.',
+    rules: ['one-state', 'backwards'],
+  },
+  {
+    id: 'dump',
+    text: '`dump()` shows what gets show, and leaves out the keys that are empty.',
+    rules: ['not-held'],
+  },
+  {
+    id: 'durability',
+    text: 'A write is answered once its entry has been applied. It then outlives a power failure of all servers.',
+    rules: ['not-logged', 'not-kept'],
+  },
+  {
+    id: 'minority-answered',
+    text: 'A minority of the servers answers no operation.',
+    whileFaulty: expectMinoritySilent,
+  },
+  {
+    id: 'flood',
+    text: `While no server leads, a client sends at most ${REQUESTS_PER_SECOND_MAX} requests a second.`,
+  },
+  {
+    id: 'snapshot-late',
+    text: `Each server takes a snapshot at least every ${SNAPSHOT_EVERY} applied entries (part C).`,
+  },
+  {
+    id: 'disk-grows',
+    text: `The files of a server that holds a few keys have at most ${DISK_BYTES_MAX.toLocaleString('en')} bytes (part C).`,
+  },
+  {
+    id: 'reads-write',
+    text: 'A get adds no entry to the log (part D).',
+  },
+  {
+    id: 'progress',
+    when: WITH_MAJORITY,
+    text: `Its operation ends within ${ANSWER_WITHIN_MS / 1000} s, however long it has waited before. The servers come to one state.`,
+    rules: ['no-answer', 'majority-stuck', 'no-leader', 'not-converged'],
+    whileFaulty: expectMajorityAnswers,
+  },
+  {
+    id: 'slow',
+    when: WHEN_CALM,
+    text: `Half of all operations take at most ${MEDIAN_LATENCY_MS} ms, not counting the wait for \`readIndex\`.`,
+  },
+  {
+    id: 'leader-forgotten',
+    when: WHEN_CALM,
+    text: 'While the leader stays, an operation takes one request (1.2 on average).',
+  },
+];

@@ -1,0 +1,67 @@
+/** The contract's limits on time, messages and space, and the checks that several parts share. */
+import type { Cluster, NodeId } from 'faultlab';
+import type { KvRaftContract } from './types.ts';
+import { kvWorkload } from './workload.ts';
+
+export const MEDIAN_LATENCY_MS = 45;
+export const REQUESTS_PER_SECOND_MAX = 80;
+/** Enough for 50 entries, a snapshot of a few keys and Raft's own state, with a margin. */
+export const DISK_BYTES_MAX = 40_000;
+
+const TIMED_OPERATIONS = 31;
+
+/** Checks the median latency of `operate`. How soon `readIndex` resolves is up to Raft. */
+export function expectFast(cluster: Cluster<KvRaftContract>, kind: string, operate: () => void) {
+  const readIndexMs = () =>
+    cluster.nodes.reduce((sum, node) => sum + (cluster.invoke(node, 'readIndexMs') ?? 0), 0);
+  const latenciesMs = Array.from({ length: TIMED_OPERATIONS }, () => {
+    const beforeMs = readIndexMs();
+    operate();
+    return (kvWorkload(cluster).latenciesMs.at(-1) ?? 0) - (readIndexMs() - beforeMs);
+  });
+  const medianMs = latenciesMs.sort((a, b) => a - b)[TIMED_OPERATIONS >> 1] ?? 0;
+  cluster.expect(medianMs <= MEDIAN_LATENCY_MS, {
+    kind: 'contract',
+    ruleId: 'slow',
+    rule: `On a calm network half of all operations take at most ${MEDIAN_LATENCY_MS} ms (handout, The contract)`,
+    evidence: `of ${TIMED_OPERATIONS} calls of ${kind} the median took ${medianMs.toFixed(1)} ms`,
+    lookAt: `what does each ${kind} wait for besides Raft, in the server or in the client?`,
+  });
+}
+
+/** Checks the number of requests for the operations that `operate` begins. */
+export function expectOneRequestEach(cluster: Cluster<KvRaftContract>, operate: () => void): void {
+  const workload = kvWorkload(cluster);
+  const [requests, answered] = [cluster.count('requests', 'request'), workload.completedCount];
+  operate();
+  workload.settle();
+  const operations = workload.completedCount - answered;
+  const requestsPerOperation = (cluster.count('requests', 'request') - requests) / operations;
+  cluster.expect(requestsPerOperation <= 1.2, {
+    kind: 'contract',
+    ruleId: 'leader-forgotten',
+    rule: 'While the leader stays, an operation takes one request (handout, The contract)',
+    evidence: `${operations} operations took ${requestsPerOperation.toFixed(2)} requests each`,
+    lookAt: 'which server does an operation ask first, and does the leader answer that request?',
+  });
+}
+
+export function expectNoFlood(cluster: Cluster<KvRaftContract>): void {
+  const seconds = 4;
+  const counts = new Map<NodeId, number>();
+  cluster.filter(({ kind, from }) => {
+    if (kind === 'request') counts.set(from, (counts.get(from) ?? 0) + 1);
+    return undefined;
+  });
+  cluster.run(1000 * seconds);
+  cluster.filter(undefined);
+  for (const client of cluster.clients) {
+    const requestsPerSecond = (counts.get(client) ?? 0) / seconds;
+    cluster.expect(requestsPerSecond <= REQUESTS_PER_SECOND_MAX, {
+      kind: 'contract',
+      ruleId: 'flood',
+      rule: `A client sends at most ${REQUESTS_PER_SECOND_MAX} requests a second (handout, The contract)`,
+      evidence: `while no server led, ${client} sent ${requestsPerSecond.toFixed(0)} requests a second`,
+    });
+  }
+}

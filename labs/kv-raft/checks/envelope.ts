@@ -1,0 +1,69 @@
+/** Everything that the grader does to a store: its clusters, faults and operations. */
+import type { Envelope } from 'faultlab';
+
+/** A client operation, or the `stall` of a server's state machine. */
+export type SwarmKind = 'get' | 'put' | 'append' | 'cas' | 'failing cas' | 'clear' | 'stall';
+
+export type KvInput = {
+  /** The kinds of a series of operations, which one client performs back to back. */
+  readonly kinds: readonly SwarmKind[];
+  /** The length of the series. */
+  readonly count: number;
+  /** How many keys it uses. */
+  readonly keyCount: number;
+};
+
+export const SLOWEST_CLOCK_RATE = 0.01;
+export const LATEST_MESSAGE_MS = 65_000;
+export const LONGEST_CLOCK_JUMP_MS = 3_600_000;
+export const SLOWEST_FSYNC_MS = 40;
+
+const EVERYBODY = ['n', 'c'];
+
+export const envelope = {
+  sizes: [
+    { n: 3, c: 3 },
+    { n: 5, c: 4 },
+    { n: 3, c: 5 },
+    { n: 4, c: 3 },
+  ],
+  roles: { n: 'server' },
+  faults: {
+    crash: { of: ['n'] },
+    powerFailure: { of: ['n'] },
+    pause: { of: ['n'] },
+    partition: {},
+    oneWayCut: {},
+    loss: {},
+    duplication: { maxMs: LATEST_MESSAGE_MS },
+    delay: { maxMs: LATEST_MESSAGE_MS },
+    slowDisk: { of: ['n'], maxMs: SLOWEST_FSYNC_MS },
+    clockDrift: { of: EVERYBODY, minRate: SLOWEST_CLOCK_RATE, maxRate: 1 },
+    clockJump: { of: EVERYBODY, maxMs: LONGEST_CLOCK_JUMP_MS },
+  },
+  longestFaultMs: 10_000,
+  inputs: {
+    kinds: [
+      ['get'],
+      ['append'],
+      ['get', 'append', 'put'],
+      ['cas', 'failing cas'],
+      ['get', 'put', 'append', 'cas', 'failing cas', 'clear'],
+      ['stall'],
+    ],
+    count: [1, 3, 10, 40],
+    keyCount: [1, 3],
+  },
+} satisfies Envelope<KvInput>;
+
+/** The envelope with short faults, where a run costs a tenth as much. */
+export const briskEnvelope = {
+  ...envelope,
+  faults: {
+    ...envelope.faults,
+    duplication: { maxMs: 1000 },
+    delay: { maxMs: 1000 },
+    clockDrift: { ...envelope.faults.clockDrift, minRate: 0.5 },
+  },
+  longestFaultMs: 1200,
+} satisfies Envelope<KvInput>;

@@ -1,0 +1,112 @@
+/** The checks with which every run ends. */
+import { type Cluster, type NodeId, whyNotConverged } from 'faultlab';
+import { powerFailure } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import type { KvRaftContract } from './types.ts';
+import { kvWorkload } from './workload.ts';
+
+const CONVERGE_WITHIN_MS = 3000;
+/** How long the grader waits to confirm that an isolated leader does not answer a put. */
+const ISOLATION_MS = 100;
+
+type Values = ReadonlyMap<string, string>;
+
+/** The clients that are running. A shrunk run omits some. */
+const runningClients = (cluster: Cluster<KvRaftContract>) =>
+  cluster.clients.filter((client) => cluster.isUp(client));
+
+/**
+ * Checks that all operations complete, the servers converge, and the history is linearizable,
+ * including a final get of each key. The last client does these reads, because it has done little
+ * else and cannot answer from a cache.
+ */
+export function finish(cluster: Cluster<KvRaftContract>): void {
+  const workload = kvWorkload(cluster);
+  workload.settle();
+  const keys = workload.usedKeys;
+  const reader = runningClients(cluster).at(-1) as NodeId;
+  const read = (): Values => new Map(keys.map((key) => [key, workload.getAndWait(reader, key)]));
+  // Take the server that answers as the leader, whatever `inspect()` reports.
+  let leader: NodeId | undefined;
+  cluster.filter((message) => {
+    if (message.kind === 'reply' && message.to === reader) leader = message.from;
+    return undefined;
+  });
+  const finalValues = read();
+  cluster.filter(undefined);
+  expectConverged(cluster);
+  workload.expectLinearizable();
+  expectDumpMatches(cluster, finalValues);
+  expectDurable(cluster, leader ?? workload.awaitLeader(), finalValues, read);
+}
+
+export function expectConverged(cluster: Cluster<KvRaftContract>): void {
+  const states = () => new Map(cluster.nodes.map((node) => [node, cluster.invoke(node, 'dump')]));
+  if (cluster.runUntil(() => whyNotConverged(states()) === undefined, CONVERGE_WITHIN_MS)) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'not-converged',
+    rule: 'Connected servers that are asked nothing come to one state (Raft §2)',
+    evidence: `after ${CONVERGE_WITHIN_MS} ms: ${whyNotConverged(states())}; ${kvWorkload(cluster).describe()}`,
+    lookAt: 'what happens to the entries that a server applies while nobody waits for them?',
+  });
+}
+
+/** Checks that `dump()` agrees with what clients read. */
+function expectDumpMatches(cluster: Cluster<KvRaftContract>, finalValues: Values): void {
+  const [node = ''] = cluster.nodes;
+  const dump = cluster.invoke(node, 'dump') ?? {};
+  for (const [key, value] of finalValues)
+    cluster.expect(dump[key] === (value || undefined), {
+      kind: 'contract',
+      ruleId: 'not-held',
+      rule: 'dump() returns the keys that are not empty, as applied (contract, StateMachine)',
+      evidence: `the last get of ${key} gave "${value}", and the dump of ${node} has ${JSON.stringify(dump[key]) ?? 'nothing'} there`,
+      lookAt:
+        dump[key] === '' && value === ''
+          ? 'which keys does dump leave out?'
+          : 'from where did the client get this value?',
+    });
+}
+
+/**
+ * Checks that acknowledged writes are durable on a majority: an isolated leader answers nobody, and
+ * after a power failure everything is still there without that leader's disk.
+ */
+function expectDurable(
+  cluster: Cluster<KvRaftContract>,
+  leader: NodeId,
+  finalValues: Values,
+  read: () => Values,
+): void {
+  const workload = kvWorkload(cluster);
+  const [writer = ''] = runningClients(cluster);
+  const others = without([...cluster.nodes, ...cluster.clients], leader, writer);
+  cluster.partition([leader, writer], others);
+  const [key] = workload.keys;
+  const value = workload.newValue();
+  const applied = workload.highestApplied;
+  workload.put(writer, key, value);
+  cluster.run(ISOLATION_MS);
+  cluster.expect(workload.isBusy(writer), {
+    kind: 'safety',
+    ruleId: 'minority-answered',
+    rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
+    evidence: `${leader} reaches no other server, and ${writer} was told that its put of ${key} is done; meanwhile Raft has applied up to index ${workload.highestApplied}, from ${applied}`,
+    lookAt:
+      'on how many disks was the entry when Raft applied it? (--with-reference raft tests on the reference solution)',
+  });
+  powerFailure(cluster, leader);
+  cluster.heal();
+  cluster.note(`the power fails, and ${leader}, which led, stays down`);
+  workload.settle();
+  const expected = new Map(finalValues).set(key, value);
+  for (const [name, actual] of read())
+    cluster.expect(expected.get(name) === actual, {
+      kind: 'safety',
+      ruleId: 'not-kept',
+      rule: 'What was answered is on the disks of a majority, and outlives a power failure (Raft §5.1, §5.3)',
+      evidence: `${name} was "${expected.get(name)}" before the power of all servers failed; without ${leader}, which led, it is "${actual}"`,
+      lookAt: 'on how many disks was the entry when its client was answered?',
+    });
+}

@@ -1,0 +1,85 @@
+/** Checks what clients get while crashes, pauses and cuts persist. */
+import type { Cluster, Connectivity, NodeId } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import type { Operation } from '../contract.ts';
+import { operationOf, stopTraffic } from './traffic.ts';
+import type { KvRaftContract } from './types.ts';
+import { describeOperation, kvWorkload } from './workload.ts';
+
+/** Long enough for a client to try a few servers. */
+const SILENCE_MS = 400;
+const KINDS = ['get', 'put', 'append', 'cas', 'failing cas'] as const;
+
+const isMajority = (cluster: Cluster, servers: readonly NodeId[]) =>
+  2 * servers.length > cluster.nodes.length;
+
+/** The running servers that a message from or to `client` can get to, directly or through others. */
+function serversLinkedTo(cluster: Cluster, { running, reaches }: Connectivity, client: NodeId) {
+  const servers = without(running, ...cluster.clients);
+  const linked = new Set([client]);
+  for (const node of linked)
+    for (const server of servers)
+      if (reaches(node, server) || reaches(server, node)) linked.add(server);
+  return without([...linked], client);
+}
+
+export function expectMinoritySilent(
+  cluster: Cluster<KvRaftContract>,
+  connectivity: Connectivity,
+): void {
+  stopTraffic(cluster);
+  const workload = kvWorkload(cluster);
+  const stranded = cluster.clients
+    .filter((client) => connectivity.running.includes(client) && !workload.isBusy(client))
+    .map((client) => ({ client, servers: serversLinkedTo(cluster, connectivity, client) }))
+    .filter(({ servers }) => !isMajority(cluster, servers))
+    .map((each) => ({
+      ...each,
+      operation: operationOf(cluster, cluster.draw.pick(KINDS), workload.keys[0]),
+    }));
+  if (stranded.length === 0) return;
+  for (const { client, operation } of stranded) workload.invoke(client, operation);
+  cluster.run(SILENCE_MS);
+  for (const { client, servers, operation } of stranded)
+    expectUnanswered(cluster, client, operation, servers);
+}
+
+/** Fails the run if a client that reaches only a minority of the servers has got its answer. */
+export function expectUnanswered(
+  cluster: Cluster<KvRaftContract>,
+  client: NodeId,
+  operation: Operation,
+  servers: readonly NodeId[],
+): void {
+  cluster.expect(kvWorkload(cluster).isBusy(client), {
+    kind: 'safety',
+    ruleId: 'minority-answered',
+    rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
+    evidence: `${client} got an answer to its ${describeOperation(operation)}, and of ${cluster.nodes.length} servers it reaches ${servers.join(',') || 'none'}`,
+    lookAt: 'who decided on this answer, and which other servers had a say in it?',
+  });
+}
+
+/**
+ * Demands answers only where every Raft makes progress: a server with some of its links cut may
+ * depose one leader after another, or lead out of the client's reach.
+ */
+export function expectMajorityAnswers(
+  cluster: Cluster<KvRaftContract>,
+  connectivity: Connectivity,
+): void {
+  stopTraffic(cluster);
+  const workload = kvWorkload(cluster);
+  const served = cluster.clients.filter((client) => {
+    const servers = serversLinkedTo(cluster, connectivity, client);
+    const areAllConnected = [client, ...servers].every((a) =>
+      without(servers, a).every((b) => connectivity.areConnected(a, b)),
+    );
+    return isMajority(cluster, servers) && areAllConnected;
+  });
+  const client = served.at(-1);
+  if (client === undefined) return;
+  workload.settleClients(served);
+  for (const kind of cluster.draw.shuffle(KINDS))
+    workload.callAndWait(client, operationOf(cluster, kind, workload.keys[0]));
+}

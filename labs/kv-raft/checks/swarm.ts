@@ -1,0 +1,27 @@
+/** The lab's swarm, for scenarios and hunts. */
+import { type Cluster, type Envelope, swarm } from 'faultlab';
+import { clauses } from './clauses.ts';
+import { briskEnvelope, type KvInput } from './envelope.ts';
+import { beginSeries } from './traffic.ts';
+import type { KvRaftContract } from './types.ts';
+import { kvWorkload } from './workload.ts';
+
+function leaders(cluster: Cluster<KvRaftContract>) {
+  const leader = kvWorkload(cluster).leader();
+  return leader === undefined ? [] : [leader];
+}
+
+export const swarmOver = (envelope: Envelope<KvInput>) =>
+  swarm<KvRaftContract, KvInput>({
+    envelope,
+    clauses,
+    operate: beginSeries,
+    targets: leaders,
+    // A client that is cut off with the leader hears what that says after it has been deposed.
+    groups: (cluster) => cluster.clients.map((client) => [...leaders(cluster), client]),
+    scale: { startMs: [400], busyMs: [500, 1500, 2500], operations: [6, 15, 30] },
+  });
+
+/** The swarm with short faults, and these inputs in place of the envelope's. */
+export const briskSwarm = (inputs: Partial<Envelope<KvInput>['inputs']> = {}) =>
+  swarmOver({ ...briskEnvelope, inputs: { ...briskEnvelope.inputs, ...inputs } });

@@ -1,0 +1,71 @@
+/** The workload of the swarm: series of client operations, and state machines that fall behind. */
+import type { Cluster, Draw, NodeId } from 'faultlab';
+import type { Operation } from '../contract.ts';
+import type { KvInput, SwarmKind } from './envelope.ts';
+import type { KvRaftContract } from './types.ts';
+import { kvWorkload } from './workload.ts';
+
+const STALLS_MS = [50, 400, 1000];
+
+const trafficOf = (cluster: Cluster<KvRaftContract>) =>
+  cluster.state('traffic', () => ({ isStopped: false, clientsInSeries: new Set<NodeId>() }));
+
+/** An operation with a new value. A `cas` expects what the key holds on the leader now. */
+export function operationOf(
+  cluster: Cluster<KvRaftContract>,
+  kind: Exclude<SwarmKind, 'stall'>,
+  key: string,
+): Operation {
+  const workload = kvWorkload(cluster);
+  switch (kind) {
+    case 'get':
+      return { kind, key };
+    case 'clear':
+      return { kind: 'put', key, value: '' };
+    case 'failing cas':
+      return { kind: 'cas', key, from: workload.newValue(), to: workload.newValue() };
+    case 'cas': {
+      const leader = workload.leader();
+      const held = leader && cluster.invoke(leader, 'dump')?.[key];
+      return { kind, key, from: typeof held === 'string' ? held : '', to: workload.newValue() };
+    }
+    default:
+      return { kind, key, value: workload.newValue() };
+  }
+}
+
+/** Begins a series of operations, unless the client that is drawn for it is in one already. */
+export function beginSeries(
+  cluster: Cluster<KvRaftContract>,
+  { kinds, count, keyCount }: KvInput,
+  draw: Draw,
+): NodeId | undefined {
+  const clientKinds = kinds.filter((kind) => kind !== 'stall');
+  if (clientKinds.length === 0) return stallBriefly(cluster, draw);
+  const workload = kvWorkload(cluster);
+  const traffic = trafficOf(cluster);
+  const client = draw.pick(cluster.clients);
+  if (!cluster.isUp(client) || traffic.clientsInSeries.has(client)) return undefined;
+  const invoke = (remaining: number) => {
+    if (remaining === 0 || traffic.isStopped) return void traffic.clientsInSeries.delete(client);
+    const key = draw.pick(workload.keys.slice(0, keyCount));
+    const operation = operationOf(cluster, draw.pick(clientKinds), key);
+    workload.invoke(client, operation, () => cluster.after(1, () => invoke(remaining - 1)));
+  };
+  traffic.clientsInSeries.add(client);
+  invoke(count);
+  return client;
+}
+
+function stallBriefly(cluster: Cluster<KvRaftContract>, draw: Draw): NodeId {
+  const server = draw.pick(cluster.nodes);
+  cluster.invoke(server, 'stall');
+  cluster.after(draw.pick(STALLS_MS), () => cluster.invoke(server, 'unstall'));
+  return server;
+}
+
+/** Ends all series after their current operation, and all stalls of running servers. */
+export function stopTraffic(cluster: Cluster<KvRaftContract>): void {
+  trafficOf(cluster).isStopped = true;
+  for (const server of cluster.nodes) cluster.invoke(server, 'unstall');
+}

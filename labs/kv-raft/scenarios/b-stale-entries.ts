@@ -1,0 +1,218 @@
+/** Part B, continued: entries and requests that come back when their time is over (Raft §8). */
+
+import { type Cluster, type NodeId, randomName, type Scenario } from 'faultlab';
+import { cutBetween } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { LATEST_MESSAGE_MS, LONGEST_CLOCK_JUMP_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
+import { expectConverged, finish } from '../checks/final-checks.ts';
+import { LONG_RUN, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import {
+  handOver,
+  introduceClients,
+  isRequest,
+  rejoinStranded,
+  slowClocks,
+  strand,
+} from '../checks/steps.ts';
+import { briskSwarm } from '../checks/swarm.ts';
+import { operationOf } from '../checks/traffic.ts';
+import type { KvRaftContract } from '../checks/types.ts';
+import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
+import type { Operation } from '../contract.ts';
+
+/** In each pair, the result of the first operation would be a wrong answer to the second. */
+const PAIRS = [
+  ['cas', 'failing cas'],
+  ['failing cas', 'cas'],
+  ['put', 'cas'],
+  ['append', 'append'],
+  ['append', 'get'],
+] as const;
+
+/**
+ * When the copy of a request arrives, and when the next operation begins, after the first began. The
+ * copy comes before or after the first entry is applied. Its own entry is applied while the next
+ * operation waits.
+ */
+const COPY_TIMINGS = [
+  { copyMs: SLOWEST_FSYNC_MS - 10, nextMs: 0 },
+  { copyMs: 200, nextMs: 215 },
+];
+
+/** Has each follower get one late copy of a request of `client`, at `arrivalMs`. */
+function sendLateCopies(
+  cluster: Cluster<KvRaftContract>,
+  { client, leader, arrivalMs }: { client: NodeId; leader: NodeId; arrivalMs: number },
+): void {
+  const remaining = new Set(without(cluster.nodes, leader));
+  const giveUpMs = cluster.nowMs + 2500;
+  cluster.filter((message) => {
+    if (message.from !== client || remaining.size === 0) return undefined;
+    if (remaining.delete(message.to)) return { duplicateAfterMs: arrivalMs - cluster.nowMs };
+    // The client asks the followers only if the leader is silent.
+    return cluster.nowMs < giveUpMs ? 'drop' : undefined;
+  });
+  const workload = kvWorkload(cluster);
+  workload.putAndWait(client, workload.keys[0]);
+  cluster.filter(undefined);
+}
+
+/** Operations that would each have an effect if they were repeated while the key holds `base`. */
+function repeatableOperations(
+  cluster: Cluster<KvRaftContract>,
+  key: string,
+  base: string,
+): Operation[] {
+  const workload = kvWorkload(cluster);
+  return [
+    { kind: 'cas', key, from: base, to: workload.newValue() },
+    { kind: 'append', key, value: base },
+    { kind: 'cas', key, from: base, to: workload.newValue() },
+    { kind: 'put', key, value: workload.newValue() },
+  ];
+}
+
+export const staleEntries: readonly Scenario<KvRaftContract>[] = [
+  {
+    id: 'B12',
+    title: 'the second entry of a request does not answer the next request of its client',
+    points: 1,
+    nodes: { n: 3, c: 2 },
+    seeds: SCRIPTED,
+    lookAt: 'by what does apply find the request that waits for an entry?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1, c2 } = cluster.ids;
+      const [x] = workload.keys;
+      introduceClients(cluster);
+      for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: SLOWEST_FSYNC_MS });
+      for (const { copyMs, nextMs } of COPY_TIMINGS)
+        for (const [first, second] of PAIRS) {
+          const startMs = cluster.nowMs;
+          cluster.filter((message) =>
+            isRequest(message) ? { duplicateAfterMs: copyMs } : undefined,
+          );
+          workload.callAndWait(c1, operationOf(cluster, first, x));
+          cluster.filter(undefined);
+          cluster.run(Math.max(0, startMs + nextMs - cluster.nowMs));
+          workload.callAndWait(c1, operationOf(cluster, second, x));
+          workload.getAndWait(c2, x);
+          cluster.run(4 * SLOWEST_FSYNC_MS);
+        }
+      finish(cluster);
+    },
+  },
+  {
+    id: 'B13',
+    title: 'an entry that only resembles the awaited one answers nobody',
+    points: 1,
+    nodes: { n: 3, c: 4 },
+    seeds: SCRIPTED,
+    lookAt: 'what does apply compare to tell that an entry is the one that was proposed here?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1, c2, c3, c4 } = cluster.ids;
+      const [x, y, z] = workload.keys;
+      const leader = introduceClients(cluster);
+      const arrivalMs = cluster.nowMs + 2 * ANSWER_WITHIN_MS;
+      sendLateCopies(cluster, { client: c3, leader, arrivalMs });
+      const stranded = [c1, c2, c3];
+      const others = strand(cluster, leader, stranded);
+      slowClocks(cluster, [leader, ...stranded]);
+      // In the new leader's log, these three meet a no-op, an equal append with an equal number from
+      // c4, and an older request of c3.
+      const value = workload.newValue();
+      for (const [client, operation] of [
+        [c1, operationOf(cluster, 'cas', z)],
+        [c2, { kind: 'append', key: y, value }],
+        [c3, operationOf(cluster, 'append', x)],
+      ] as const) {
+        workload.invoke(client, operation);
+        cluster.run(30);
+      }
+      workload.awaitLeader(others);
+      workload.callAndWait(c4, { kind: 'append', key: y, value });
+      cluster.mend(c3, others);
+      cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 100);
+      workload.appendAndWait(c4, y);
+      rejoinStranded(cluster, leader, stranded);
+      finish(cluster);
+    },
+  },
+  {
+    id: 'B14',
+    title: 'a leader that is elected again serves the requests whose entries it has lost',
+    points: 1,
+    nodes: { n: 3, c: 5 },
+    seeds: SCRIPTED,
+    lookAt: 'what does a server keep of a request whose entry was overwritten?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1, c2, c3, c4, c5: writer } = cluster.ids;
+      const [x, y, z] = workload.keys;
+      const leader = introduceClients(cluster);
+      const stranded = without(cluster.clients, writer);
+      const others = strand(cluster, leader, stranded);
+      workload.append(c1, x);
+      workload.invoke(c2, operationOf(cluster, 'cas', y));
+      workload.put(c3, z);
+      workload.get(c4, x);
+      cluster.run(30);
+      workload.awaitLeader(others);
+      workload.appendAndWait(writer, x);
+      cluster.heal();
+      cutBetween(cluster, cluster.nodes, stranded);
+      expectConverged(cluster);
+      handOver(cluster, leader, writer);
+      cluster.heal();
+      finish(cluster);
+    },
+  },
+  {
+    id: 'B15',
+    title: 'requests that arrive again a minute later change nothing, whatever the clocks say',
+    points: 1,
+    nodes: { n: 3, c: 20 },
+    seeds: LONG_RUN,
+    lookAt: 'when does a server forget a client, or lower the number that it remembers?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const [x] = workload.keys;
+      const [writer = '', ...clients] = cluster.clients;
+      introduceClients(cluster);
+      const startMs = cluster.nowMs;
+      cluster.filter((message) =>
+        isRequest(message) && message.from !== writer
+          ? { duplicateAfterMs: LATEST_MESSAGE_MS }
+          : undefined,
+      );
+      // Each kind of operation is the last of some client, and a server may treat that differently.
+      for (const [i, client] of clients.entries()) {
+        const key = randomName(cluster, `k${i}`);
+        const base = workload.newValue();
+        for (const operation of repeatableOperations(cluster, key, base).slice(0, 1 + (i % 4))) {
+          cluster.jumpClock(client, -1000);
+          workload.callAndWait(client, operation);
+        }
+        workload.callAndWait(writer, { kind: 'put', key, value: base });
+      }
+      for (let i = 0; i < 40; i++) workload.appendAndWait(cluster.ids.c2, x);
+      const lastArrivalMs = cluster.nowMs + LATEST_MESSAGE_MS;
+      cluster.filter(undefined);
+      for (const node of cluster.nodes) cluster.jumpClock(node, LONGEST_CLOCK_JUMP_MS);
+      cluster.run(Math.max(0, startMs + LATEST_MESSAGE_MS - 2000 - cluster.nowMs));
+      // A server that forgets idle clients may do so only as it applies entries, or at a snapshot.
+      for (let i = 0; i < 55; i++) workload.putAndWait(writer, x);
+      cluster.run(Math.max(0, lastArrivalMs - cluster.nowMs) + 200);
+      finish(cluster);
+    },
+  },
+  {
+    id: 'B16',
+    title: 'under any mix of faults, each write happens once and gets its own answer',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'which entries did this request have, and at which of them was it answered?',
+    ...briskSwarm({ count: [1, 3, 10] }),
+  },
+];
