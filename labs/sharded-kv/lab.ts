@@ -1,6 +1,7 @@
 /** A sharded key-value store: the definition of the lab. */
 
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import { invariants } from './checks/invariants.ts';
 import { observedState } from './checks/observed-state.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -15,6 +16,9 @@ import { transactions } from './scenarios/f-transactions.ts';
 import { splitting } from './scenarios/g-splits.ts';
 import { hunts } from './scenarios/h-hunts.ts';
 
+/** Every letter but `c` names the controllers or a group. */
+const REPLICA_KINDS = [...'abdefghijklmnopqrstuvwxyz'];
+
 export default defineLab({
   slug: 'sharded-kv',
   title: 'A sharded key-value store',
@@ -25,6 +29,8 @@ export default defineLab({
   uses: ['raft'],
   given: ['contract.ts', 'main.ts', 'replica.ts'],
   methods: {
+    // A trace shows the changes of leaders only for nodes that must have `inspect`.
+    ...Object.fromEntries(REPLICA_KINDS.map((kind) => [kind, ['inspect']])),
     c: [
       'get',
       'put',
@@ -48,6 +54,7 @@ export default defineLab({
   // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.
   randomize: { names: ['c'], clocksApartMs: 0 },
   prepare: (cluster) => void observedState(cluster),
+  clauses,
   invariants,
   hunts,
   explain,

@@ -196,6 +196,13 @@ export default defineMutants([
     replace:
       '      if (count <= 2 || nodes.length > 0) await this.#refresh();\n      else await sleep(PAUSE_MS);\n    }\n  }',
   }),
+  client('rejects-after-ten-attempts', {
+    bug: 'After ten attempts at an operation the client throws.',
+    killedBy: 'B2',
+    find: 'if (count > 1) await sleep(PAUSE_MS);',
+    replace:
+      "if (count > 10) throw new Error('no owner');\n      if (count > 1) await sleep(PAUSE_MS);",
+  }),
   client('flood', {
     bug: 'While a shard is nobody’s, the client asks the controllers again at once.',
     killedBy: 'B2',
@@ -770,6 +777,12 @@ export default defineMutants([
     find: "await this.#submit({ kind: 'conclude', attempt, at });",
     replace:
       "await this.#submit({ kind: 'conclude', attempt, at });\n    await this.#sendDecision({ ...record, decision: at });",
+  }),
+  locks('last-decision-counts', {
+    bug: 'Of two decisions about one transaction in the log, the last counts.',
+    killedBy: 'F10',
+    find: 'if (record === undefined || record.decision !== undefined) return undefined;',
+    replace: 'if (record === undefined) return undefined;',
   }),
   shard('records-stay-behind', {
     bug: 'A shard moves without the records of the transactions that are anchored in it.',

@@ -22,12 +22,17 @@ function describeDifference(replica: object, other: unknown): string {
   return 'the same configuration and shards, but other keys or values';
 }
 
+interface Report {
+  readonly node: NodeId;
+  readonly digest: number | string;
+  readonly atMs: number;
+  readonly value: object;
+}
+
 /** A replicated state machine is deterministic (Raft §2): the same log gives the same state. */
 function sameStatePerIndex(): Invariant<ShardedKvContract> {
-  const firstReports = new Map<
-    string,
-    { node: NodeId; digest: string; atMs: number; value: object }
-  >();
+  /** The first report of each index, by group. */
+  const firstReports = new Map<GroupId, Report[]>();
   const lastApplied = new Map<NodeId, number>();
   /** The index of the last snapshot that each node restored in this incarnation. */
   const restored = new Map<NodeId, number>();
@@ -41,11 +46,11 @@ function sameStatePerIndex(): Invariant<ShardedKvContract> {
       const { index } = value;
       if (index > (lastApplied.get(node) ?? 0) + 1) restored.set(node, index);
       lastApplied.set(node, index);
-      const digest = name === 'applied' ? String(value.digest) : JSON.stringify(value);
-      const slot = `${groupOf(node)}/${index}`;
-      const earlier = firstReports.get(slot);
-      if (earlier === undefined)
-        firstReports.set(slot, { node, digest, atMs: context.nowMs, value });
+      const digest = name === 'applied' ? value.digest : JSON.stringify(value);
+      const reports = firstReports.get(groupOf(node)) ?? [];
+      firstReports.set(groupOf(node), reports);
+      const earlier = reports[index];
+      reports[index] ??= { node, digest, atMs: context.nowMs, value };
       if (earlier === undefined || earlier.digest === digest) return;
       const restoredNode = [node, earlier.node].find(
         (replica) => (restored.get(replica) ?? Number.POSITIVE_INFINITY) <= index,
@@ -77,7 +82,9 @@ function singleOwner(): Invariant<ShardedKvContract> {
   const configs = new Map<number, string>();
   /** All splits so far. Each configuration has a prefix of them. */
   let splits: readonly Split[] = [];
+  /** Each group as of the entry that last changed its configuration or its shards. */
   const states = new Map<GroupId, GroupState>();
+  const lastIndexes = new Map<GroupId, number>();
   return {
     name: 'one-owner',
     onEmit(node, name, value, context) {
@@ -89,12 +96,11 @@ function singleOwner(): Invariant<ShardedKvContract> {
       }
       const applied = value;
       const group = groupOf(node);
+      if (applied.index <= (lastIndexes.get(group) ?? 0)) return;
+      lastIndexes.set(group, applied.index);
       const before = states.get(group);
-      if (applied.index <= (before?.index ?? 0)) return;
-      const isSame =
-        applied.num === before?.num && String(applied.serving) === String(before.serving);
-      states.set(group, { ...applied, node, atMs: isSame ? before.atMs : context.nowMs });
-      if (isSame) return;
+      if (applied.num === before?.num && String(applied.serving) === String(before.serving)) return;
+      states.set(group, { ...applied, node, atMs: context.nowMs });
       const num = before?.num ?? 0;
       if (applied.num !== num && applied.num !== num + 1) {
         context.fail({

@@ -27,7 +27,7 @@ export interface GroupState extends Applied {
 export const CONTROLLERS: GroupId = 'k';
 
 /** The group of a node: `p2` → `p`. */
-export const groupOf = (node: NodeId): GroupId => node.replace(/\d+$/, '');
+export const groupOf = (node: NodeId): GroupId => node.charAt(0);
 
 /** The splits of a configuration as a string, for comparison. */
 export const splitsKey = ({ splits = [] }: Config): string =>
@@ -89,10 +89,11 @@ export class ObservedState {
   /** Whether a group has reached the latest configuration and serves all of its shards. */
   hasSettled(group: GroupId): boolean {
     const { num, shards: owners } = this.latestConfig;
-    const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
     const state = this.groups.get(group);
-    if (state === undefined) return owned.length === 0;
-    return (state.num === num || owned.length === 0) && state.serving.join() === owned.join();
+    if (!owners.includes(group)) return state === undefined || state.serving.length === 0;
+    if (state?.num !== num) return false;
+    const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
+    return state.serving.join() === owned.join();
   }
 
   describeGroup(group: GroupId): string {

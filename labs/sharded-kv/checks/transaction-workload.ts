@@ -149,16 +149,17 @@ export class TransactionWorkload {
   }
 
   #wait(withinMs: number, clients: readonly NodeId[]): void {
-    const pending = () => clients.flatMap((client) => this.#pending.get(client) ?? []);
-    this.#cluster.runUntil(() => pending().length === 0, withinMs);
-    const [first] = pending();
+    const isPending = (client: NodeId) => this.#pending.has(client);
+    this.#cluster.runUntil(() => !clients.some(isPending), withinMs);
+    const pending = clients.flatMap((client) => this.#pending.get(client) ?? []);
+    const [first] = pending;
     if (first !== undefined) {
       this.#cluster.fail({
         kind: 'liveness',
         ruleId: 'transaction-hangs',
         about: { keys: first.steps.map(({ key }) => key) },
         rule: 'Every transaction ends while majorities can be reached; no lock is held forever (handout, Part F)',
-        evidence: `${pending().length} open after ${withinMs} ms, the first is ${first.client}: ${formatSteps(first.steps)}, since ${formatSeconds(first.callAt)}; ${observedState(this.#cluster).describe()}`,
+        evidence: `${pending.length} open after ${withinMs} ms, the first is ${first.client}: ${formatSteps(first.steps)}, since ${formatSeconds(first.callAt)}; ${observedState(this.#cluster).describe()}`,
         lookAt:
           'who holds a lock on these keys, for which transaction, and who could tell what has become of it?',
       });

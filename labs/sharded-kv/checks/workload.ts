@@ -36,7 +36,7 @@ import type { ShardedKvContract } from './types.ts';
 
 /** Long enough for elections with split votes, a shard move, and a few attempts by the client. */
 export const ANSWER_WITHIN_MS = 6000;
-const ELECTION_WITHIN_MS = 4000;
+export const ELECTION_WITHIN_MS = 4000;
 /** How long the grader waits to confirm that isolated leaders do not answer. */
 const ISOLATION_MS = 100;
 /** The limit from a configuration change until all shards are served, once faults are over. */
@@ -360,10 +360,10 @@ export class ShardWorkload {
 
   awaitLeaders(...groups: readonly GroupId[]): void {
     const wanted = groups.length > 0 ? groups : [CONTROLLERS, ...this.observed.groupIds];
-    const missing = () => wanted.filter((group) => this.observed.leaderOf(group) === undefined);
-    this.#cluster.runUntil(() => missing().length === 0, ELECTION_WITHIN_MS);
-    if (missing().length === 0) return;
-    const evidence = `no leader in ${missing().join(', ')} for ${ELECTION_WITHIN_MS} ms`;
+    const hasLeader = (group: GroupId) => this.observed.leaderOf(group) !== undefined;
+    if (this.#cluster.runUntil(() => wanted.every(hasLeader), ELECTION_WITHIN_MS)) return;
+    const missing = wanted.filter((group) => !hasLeader(group));
+    const evidence = `no leader in ${missing.join(', ')} for ${ELECTION_WITHIN_MS} ms`;
     failWithoutLeader(this.#cluster, evidence);
   }
 
@@ -378,9 +378,11 @@ export class ShardWorkload {
     groups: readonly GroupId[] = this.observed.groupIds,
     withinMs = SETTLE_WITHIN_MS,
   ): void {
-    const unsettled = () => groups.filter((group) => !this.observed.hasSettled(group));
-    this.#cluster.runUntil(() => unsettled().length === 0, withinMs);
-    const [group] = unsettled();
+    this.#cluster.runUntil(
+      () => groups.every((group) => this.observed.hasSettled(group)),
+      withinMs,
+    );
+    const group = groups.find((each) => !this.observed.hasSettled(each));
     if (group === undefined) return;
     const { num, shards: owners } = this.observed.latestConfig;
     const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));

@@ -17,7 +17,8 @@ import {
   isMigration,
 } from '../checks/nemesis.ts';
 import { groupOf, observedState } from '../checks/observed-state.ts';
-import { RACE_LARGEST, RANDOM_MANY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
+import { decideTwice } from '../checks/second-decision.ts';
+import { BUSY, LONG_RUN, RACE_LARGEST, RANDOM_MANY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import { finishTransactions } from '../checks/transaction-checks.ts';
 import {
@@ -116,7 +117,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'many clients do transactions on few keys, and one order explains them all',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_MANY,
+    seeds: BUSY,
     lookAt: 'which locks does a transaction hold, from when to when?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
@@ -132,7 +133,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot shows a transaction as a whole, or not at all',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_MANY,
+    seeds: BUSY,
     lookAt: 'what does a read at a time do with a key that an undecided transaction may write?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
@@ -212,7 +213,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'F6',
     title: 'messages of transactions that are over change nothing, and lock nothing',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
     seeds: RANDOM_MANY,
     lookAt: 'a request to lock comes after its transaction is over: who notices, and when?',
@@ -319,6 +320,29 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       cluster.run(Math.max(0, DURATION_MS - cluster.nowMs));
       healAllFaults(cluster);
+      finishTransactions(cluster);
+    },
+  },
+  {
+    id: 'F10',
+    title: 'a transaction that has committed stays committed when a new leader decides it again',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, c: 2 },
+    seeds: LONG_RUN,
+    lookAt: 'two decisions about one transaction are in the log: which of them counts?',
+    run(cluster) {
+      const txns = transactionWorkload(cluster);
+      const [keyP1, , keyQ1] = fourKeys(cluster);
+      shardWorkload(cluster).join('p', 'q');
+      for (const keys of [
+        [keyP1, keyQ1],
+        [keyQ1, keyP1],
+      ]) {
+        // An undisturbed transaction first, after which everybody knows the leaders.
+        txns.transactAndWait(cluster.ids.c1, [txns.append(keyP1), txns.append(keyQ1)]);
+        cluster.run(500);
+        decideTwice(cluster, keys);
+      }
       finishTransactions(cluster);
     },
   },

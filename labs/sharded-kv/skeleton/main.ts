@@ -97,8 +97,9 @@ class ServerProgram extends Program<Server> {
       (replica) => new Server(node, replica, surroundings),
       (index, machine) => {
         const { num, serving } = machine.status();
-        const state = { ...machine.dump(), num: `${num}`, serving: serving.join() };
-        node.emit('applied', { index, num, serving, digest: digest.of(state) });
+        const status = { num: `${num}`, serving: serving.join() };
+        const sum = digest.of(machine.dump()) + digest.of(status);
+        node.emit('applied', { index, num, serving, digest: sum >>> 0 });
       },
     );
   }
@@ -114,7 +115,8 @@ class Digest {
 
   of(state: Readonly<Record<string, string>>): number {
     let sum = 0;
-    for (const [key, value] of Object.entries(state)) {
+    for (const key in state) {
+      const value = state[key] ?? '';
       let known = this.#known.get(key);
       if (known === undefined || known.value !== value) {
         known = { value, hash: hashOf(`${key}=${value}`) };

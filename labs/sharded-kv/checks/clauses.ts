@@ -1,0 +1,153 @@
+/** The contract of the lab. The handout lists these sentences. */
+import type { Clause } from 'faultlab';
+import { ANSWER_WITHIN_MS, ELECTION_WITHIN_MS, SETTLE_WITHIN_MS } from './workload.ts';
+
+const under = (when: string, clauses: readonly Clause[]) =>
+  clauses.map((clause) => ({ ...clause, when }));
+
+const ALWAYS: readonly Clause[] = [
+  {
+    id: 'linearizability',
+    text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**, whatever moves meanwhile. So an operation takes effect **once**.',
+    rules: ['linearizability', 'one-client'],
+  },
+  {
+    id: 'resolves',
+    text: 'An operation resolves to its result: a client asks until it knows. Only part E has reasons to reject.',
+    rules: [
+      'rejected',
+      'refused',
+      'unknown-result',
+      'no-config',
+      'no-result',
+      'no-time',
+      'no-values',
+    ],
+  },
+  {
+    id: 'durability',
+    text: 'A write is answered once the owner of its shard has applied its entry. It then outlives a power failure.',
+    rules: ['not-logged', 'not-kept', 'minority-answered'],
+  },
+  {
+    id: 'one-owner',
+    text: '**At no time do two groups serve one shard**, and a group serves only what its configuration gives to it. This is checked at every event.',
+    rules: ['two-owners', 'not-owner', 'served-without', 'nobody-answered'],
+  },
+  {
+    id: 'changes',
+    text: 'A change makes one configuration, and an impossible change makes none. A query for the latest gets it.',
+    rules: ['wrong-config', 'not-once', 'move-ignored', 'config-stale'],
+  },
+  {
+    id: 'balance',
+    text: 'A join or a leave distributes the shards evenly, and moves none that could have stayed.',
+    rules: ['uneven', 'moves-too-much'],
+  },
+  { id: 'config-differs', text: 'A configuration that exists never changes.' },
+  { id: 'config-skipped', text: 'A group goes through all configurations, one after the other.' },
+  {
+    id: 'one-state',
+    text: 'Nodes that have applied the same log are in the same state.',
+    rules: ['one-state', 'backwards'],
+  },
+  { id: 'flood', text: 'A client that waits for an answer sends at most 80 requests a second.' },
+];
+
+const PROGRESS: readonly Clause[] = [
+  {
+    id: 'progress',
+    text: `A group has a leader within ${ELECTION_WITHIN_MS / 1000} s, and an operation ends within ${ANSWER_WITHIN_MS / 1000} s.`,
+    rules: ['no-leader', 'no-answer'],
+  },
+  {
+    id: 'not-settled',
+    text: `Every shard is served by its owner within ${SETTLE_WITHIN_MS / 1000} s.`,
+  },
+  {
+    id: 'independence',
+    text: 'Operations that need nothing that is down or moving take at most 3 times as long as before, plus 1 s.',
+    rules: ['others-wait', 'others-stuck'],
+  },
+  {
+    id: 'garbage',
+    text: 'A shard that was given away is deleted within 2 s. After many moves, the files of a replica with a few keys have at most 60,000 bytes.',
+    rules: ['not-deleted', 'disk-grows'],
+  },
+];
+
+const CALM: readonly Clause[] = [
+  {
+    id: 'one-request',
+    text: 'While leaders and shards stay, a get, put, append or cas takes one request (1.2 on average), and none to a controller.',
+    rules: ['leader-forgotten', 'config-forgotten'],
+  },
+  { id: 'sent-again', text: 'A moving shard crosses the network once.' },
+  {
+    id: 'not-quiet',
+    text: 'At rest there are at most 200 messages a second, 10 of them between groups. Those within a group or among the controllers do not count.',
+  },
+];
+
+const TIMES: readonly Clause[] = [
+  {
+    id: 'snapshots',
+    text: 'Every version of a key has a **time**. A snapshot at a given time shows, for every key in every shard, the last version up to that time. It shows the same forever.',
+    rules: ['snapshot-inconsistent', 'from-the-future', 'unknown-value', 'not-repeatable'],
+  },
+  {
+    id: 'snapshot-stale',
+    text: 'A snapshot shows every write that was acknowledged before it was asked for.',
+  },
+  {
+    id: 'time-order',
+    text: 'The versions of a key have increasing times. What a client writes has a time after all that it has seen.',
+    rules: ['versions-backwards', 'time-backwards'],
+  },
+  { id: 'far-future', text: 'The time of a write is at most 2 × `MAX_OFFSET_MS` in the future.' },
+  {
+    id: 'skew-unnoticed',
+    text: 'Clocks are within `MAX_OFFSET_MS` of each other, or a client is told that they are not.',
+  },
+];
+
+const TRANSACTIONS: readonly Clause[] = [
+  {
+    id: 'serializability',
+    text: 'Transactions are **serializable**, and the transactions of one client keep their order. A get, put, append or cas counts as a transaction of one step.',
+    rules: ['not-serializable', 'transaction-lost'],
+  },
+  {
+    id: 'half-a-transaction',
+    text: 'A snapshot shows the writes of a transaction as a whole or not at all.',
+  },
+  {
+    id: 'transaction-hangs',
+    text: 'Every transaction ends, and no lock outlives it. A client that is cut off in the middle of a transaction holds up nobody else.',
+  },
+];
+
+const SPLITS: readonly Clause[] = [
+  {
+    id: 'splits',
+    text: 'A split adds a shard with the same owner, and what was split stays split.',
+    rules: ['wrong-split', 'split-forgotten'],
+  },
+  {
+    id: 'half-a-shard',
+    text: 'A group that serves a shard when it is split serves both halves from the same entry on. All of the above holds for each key, whichever shard it is in by then.',
+  },
+  {
+    id: 'not-relieved',
+    text: 'Once half of a hot shard has moved (G6), its old group gets at most 75 % of all requests. Keys of the hot shard get at least 1.3 times as many operations a second as before, and operations on other keys of the old group are at least 10 % faster.',
+  },
+];
+
+export const clauses: readonly Clause[] = [
+  ...ALWAYS,
+  ...under('Once majorities of the controllers and groups in question can be reached', PROGRESS),
+  ...under('When no message is lost', CALM),
+  ...under('From part E on', TIMES),
+  ...under('From part F on', TRANSACTIONS),
+  ...under('In part G', SPLITS),
+];

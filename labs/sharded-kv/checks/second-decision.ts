@@ -1,0 +1,88 @@
+/**
+ * Makes a coordinator decide a transaction twice, and differently. A participant that has committed
+ * finds its reads out of date, so it votes no when it is asked again. The steps assume only that
+ * groups ask each other for votes before anything else, and later announce the decision.
+ */
+import type { Cluster, NodeId, WireMessage } from 'faultlab';
+import { cutBetween } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { isOkBody, requestIn } from '../../kit/store-requests.ts';
+import { isMigration, isWithinGroup } from './nemesis.ts';
+import { groupOf, nodesOf, observedState } from './observed-state.ts';
+import { transactionWorkload } from './transaction-workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { shardWorkload } from './workload.ts';
+
+/** Slow replication gives a new leader time to act before it has applied its predecessor's log. */
+const SLOW_REPLICATION_MS = 60;
+/** How long after the election requests for votes are lost, so that the decision overtakes them. */
+const VOTES_LOST_MS = 600;
+/** How long the decision stays unacknowledged after that, which keeps the record alive. */
+const ACKNOWLEDGEMENTS_LOST_MS = 1000;
+const STEP_WITHIN_MS = 1000;
+
+const purposeOf = ({ method, args }: WireMessage) => `${method} ${requestIn(args)?.operation.kind}`;
+
+/**
+ * Runs a transaction across `p` and `q`. Its coordinator crashes as it applies the decision, which
+ * its followers have but do not know to be committed. Its successor asks for the votes again.
+ */
+export function decideTwice(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
+  const { c1 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const vote = awaitFirstVote(cluster, () =>
+    txns.transact(
+      c1,
+      keys.map((key) => txns.append(key)),
+    ),
+  );
+  if (vote !== undefined) {
+    const group = groupOf(vote.to);
+    const isVote = (message: WireMessage) => purposeOf(message) === purposeOf(vote);
+    cutBetween(cluster, [c1], nodesOf(cluster, group));
+    crashAtNextEntry(cluster, vote.to);
+    let areVotesLost = true;
+    cluster.filter((message) => {
+      if (isWithinGroup(message) && groupOf(message.from) === group) return SLOW_REPLICATION_MS;
+      if (!isMigration(message)) return undefined;
+      const isLost = isVote(message) ? areVotesLost : message.kind === 'reply';
+      return isLost ? 'drop' : undefined;
+    });
+    shardWorkload(cluster).awaitLeaders(group);
+    cluster.restart(vote.to);
+    cluster.note('requests for votes are lost, and so are the replies to all others');
+    cluster.run(VOTES_LOST_MS);
+    areVotesLost = false;
+    cluster.note('requests for votes arrive again');
+    cluster.run(ACKNOWLEDGEMENTS_LOST_MS);
+    cluster.heal();
+  }
+  cluster.filter(undefined);
+  txns.settle();
+}
+
+/** The first successful reply between groups after `begin`, as it is sent to the coordinator. */
+function awaitFirstVote(cluster: Cluster<ShardedKvContract>, begin: () => void) {
+  const votes: WireMessage[] = [];
+  cluster.filter((message) => {
+    if (!isMigration(message) || message.kind !== 'reply' || !isOkBody(message.body))
+      return undefined;
+    votes.push(message);
+    // The coordinator's own shard has voted by then, so its next entry is the decision.
+    return SLOW_REPLICATION_MS;
+  });
+  begin();
+  cluster.runUntil(() => votes.length > 0, STEP_WITHIN_MS);
+  cluster.run(SLOW_REPLICATION_MS - 1);
+  return votes.at(0);
+}
+
+function crashAtNextEntry(cluster: Cluster<ShardedKvContract>, leader: NodeId): void {
+  const appliedIndex = () => observedState(cluster).groups.get(groupOf(leader))?.index;
+  const before = appliedIndex();
+  cluster.runUntil(() => appliedIndex() !== before, STEP_WITHIN_MS);
+  // What it has sent since it applied the entry would tell its followers of the commit.
+  cutBetween(cluster, [leader], without(cluster.nodes, leader));
+  cluster.crash(leader);
+  cluster.note(`${leader} had all votes, and has just applied its next entry`);
+}
