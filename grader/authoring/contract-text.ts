@@ -3,9 +3,10 @@
  * `<!-- generated: contract -->` and `<!-- end -->`.
  */
 import type { Clause } from '../lab/clause.ts';
-import { type Envelope, type FaultKind, type FaultLimits, faultKindsOf } from '../lab/envelope.ts';
+import { type Envelope, type FaultKind, type FaultLimits } from '../lab/envelope.ts';
 import { isSimulated, type Lab } from '../lab/lab.ts';
 import { wrap } from '../results/text.ts';
+import type { NodeCounts } from '../sim/names.ts';
 
 export const CONTRACT_MARKERS = ['<!-- generated: contract -->', '<!-- end -->'] as const;
 
@@ -40,15 +41,25 @@ function section(heading: string, items: readonly string[]): string {
   return [...wrap(`**${heading}:**`, COLUMNS), '', ...bullets].join('\n');
 }
 
+/** Each group is one item of the list. */
+const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
+  ['crash', 'powerFailure', 'pause', 'slowCpu'],
+  ['partition', 'oneWayCut', 'loss', 'duplication', 'delay'],
+  ['wipe', 'fullDisk', 'slowDisk', 'failedFsync'],
+  ['clockDrift', 'clockJump'],
+];
+
 function envelopeItems(envelope: Envelope): string[] {
   const { inputs, inputLabels = {}, longestFaultMs, areFaultsBounded } = envelope;
   const duration = areFaultsBounded
     ? `All faults are over ${formatMs(longestFaultMs)} after the first began.`
     : `Most faults end within ${formatMs(longestFaultMs)}, but a crash, a pause or a cut may last for any time.`;
-  const faults = faultKindsOf(envelope).map((kind) => describeFault(kind, envelope));
+  const faults = FAULT_GROUPS.map((kinds) =>
+    kinds.flatMap((kind) => (kind in envelope.faults ? describeFault(kind, envelope) : [])),
+  ).flatMap((sentences) => (sentences.length === 0 ? [] : sentences.join(' ')));
   return [
     `It runs ${describeSizes(envelope)}.`,
-    ...(faults.length === 0 ? [] : [faults.join(' '), `Faults overlap. ${duration}`]),
+    ...(faults.length === 0 ? [] : [...faults, `Faults overlap. ${duration}`]),
     ...Object.entries(inputLabels).map(
       ([name, label]) => `${label}: ${describeValues(inputs[name] ?? [])}.`,
     ),
@@ -59,9 +70,12 @@ const DEFAULT_ROLES: Readonly<Record<string, string>> = { n: 'node', c: 'client'
 
 const roleOf = (kind: string, { roles }: Envelope) => roles?.[kind] ?? DEFAULT_ROLES[kind] ?? kind;
 
+const countsOf = (size: NodeCounts): Readonly<Record<string, number>> =>
+  typeof size === 'number' ? { n: size } : size;
+
 /** `3 to 5 acceptors, up to 2 proposers and 1 tester` */
 function describeSizes(envelope: Envelope): string {
-  const sizes = envelope.sizes.map((size) => (typeof size === 'number' ? { n: size } : size));
+  const sizes = envelope.sizes.map(countsOf);
   const kinds = [...new Set(sizes.flatMap((size) => Object.keys(size)))];
   return list(
     kinds.map((kind) => {
@@ -83,7 +97,7 @@ const FAULT_SENTENCES: {
   powerFailure: ({ nodes }) => `all ${nodes} can crash at once.`,
   wipe: ({ nodes }) => `${nodes} lose their disks.`,
   pause: ({ nodes }) => `${nodes} pause.`,
-  partition: ({ nodes }) => `links of ${nodes} are cut, in any pattern.`,
+  partition: ({ nodes }) => `links${nodes === 'nodes' ? '' : ` of ${nodes}`} are cut, in any pattern.`,
   oneWayCut: () => 'a cut can be one-way.',
   loss: ({ messages }) => `${messages} are lost.`,
   duplication: ({ messages }, { maxMs }) =>
@@ -104,11 +118,22 @@ function describeFault<Kind extends FaultKind>(kind: Kind, envelope: Envelope): 
   const limits = envelope.faults[kind] as FaultLimits[Kind];
   const { of: kinds, only } = limits as FaultLimits['crash'] & FaultLimits['loss'];
   const subjects = {
-    nodes: kinds === undefined ? 'nodes' : list(kinds.map((each) => `${roleOf(each, envelope)}s`)),
+    nodes: kinds === undefined ? 'nodes' : describeRoles(kinds, envelope),
     messages: only?.text ?? 'messages',
   };
   const sentence = FAULT_SENTENCES[kind](subjects, limits);
   return sentence.charAt(0).toUpperCase() + sentence.slice(1);
+}
+
+/** `workers and the coordinator`. It is always a plural, as the sentences need one. */
+function describeRoles(kinds: readonly string[], envelope: Envelope): string {
+  const isSingle = (kind: string) =>
+    kinds.length > 1 && envelope.sizes.every((size) => countsOf(size)[kind] === 1);
+  return list(
+    kinds.map((kind) =>
+      isSingle(kind) ? `the ${roleOf(kind, envelope)}` : `${roleOf(kind, envelope)}s`,
+    ),
+  );
 }
 
 function describeValues(values: readonly unknown[]): string {

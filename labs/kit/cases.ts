@@ -2,7 +2,7 @@
 
 /** Consecutive seeds take the cases in turn. */
 export function caseOf<T>({ seed }: { readonly seed: number }, cases: readonly T[]): T {
-  const selected = cases[(seed - 1) % cases.length];
+  const selected = cases.at((seed - 1) % cases.length);
   if (selected === undefined) throw new Error(`the seed ${seed} selects no case`);
   return selected;
 }
