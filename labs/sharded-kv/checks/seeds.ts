@@ -1,22 +1,17 @@
-/**
- * How many seeds a scenario runs with, in `lab test` and in grading. A run has a dozen nodes, so
- * `lab test` spends its seeds where the kill matrix shows that later ones find more.
- */
+/** How many seeds a scenario runs with, in `lab test` and in grading. */
 
 /** Scenarios that script their faults. */
-export const SCRIPTED = { test: 2, grade: 20 };
+export const SCRIPTED = { test: 4, grade: 20 };
 /** Scripted scenarios of parts E and F. */
-export const SCRIPTED_TIMESTAMPS = { test: 3, grade: 20 };
-/** Scenarios whose busy clients meet the same races many times in each run. */
-export const BUSY = { test: 4, grade: 60 };
+export const SCRIPTED_TIMESTAMPS = { test: 5, grade: 20 };
 /** Scenarios with random operations or a random plan. */
-export const RANDOM = { test: 6, grade: 60 };
-export const RANDOM_MANY = { test: 7, grade: 60 };
+export const RANDOM = { test: 8, grade: 60 };
+export const RANDOM_MANY = { test: 10, grade: 60 };
 /** Scenarios that must hit a narrow window in a move, a split or a commit. */
-export const RACE_SMALL = { test: 3, grade: 30 };
-export const RACE_MEDIUM = { test: 4, grade: 30 };
-export const RACE_LARGE = { test: 4, grade: 40 };
-export const RACE_LARGEST = { test: 5, grade: 40 };
+export const RACE_SMALL = { test: 5, grade: 30 };
+export const RACE_MEDIUM = { test: 6, grade: 30 };
+export const RACE_LARGE = { test: 6, grade: 40 };
+export const RACE_LARGEST = { test: 8, grade: 40 };
 /** Scenarios with hundreds of operations. */
 export const LONG_RUN = { test: 2, grade: 10 };
 /** Scenarios that measure traffic or load. */

@@ -15,7 +15,7 @@ import {
   randomPlan,
 } from '../checks/nemesis.ts';
 import { CONTROLLERS, groupOf, observedState } from '../checks/observed-state.ts';
-import { BUSY, RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import {
   ALL_SHARDS,
@@ -141,7 +141,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'with many clients and two groups each key has one history',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: BUSY,
+    seeds: RANDOM,
     lookAt: 'who executes a request: every replica, when its entry is applied?',
     run(cluster) {
       const workload = shardWorkload(cluster);

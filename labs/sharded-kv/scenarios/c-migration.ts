@@ -11,7 +11,7 @@ import {
   randomPlan,
 } from '../checks/nemesis.ts';
 import { groupOf, nodesOf, observedState, ownedBy } from '../checks/observed-state.ts';
-import { BUSY, RACE_LARGEST, RACE_MEDIUM, RANDOM_MANY, SCRIPTED } from '../checks/seeds.ts';
+import { RACE_LARGEST, RACE_MEDIUM, RANDOM_MANY, SCRIPTED } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { ALL_SHARDS, keyIn, SETTLE_WITHIN_MS, shardWorkload } from '../checks/workload.ts';
 import { type GroupId, type Shard, SNAPSHOT_EVERY } from '../contract.ts';
@@ -107,7 +107,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a write is never lost in a shard that is about to move',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 6 },
-    seeds: BUSY,
+    seeds: RANDOM_MANY,
     lookAt: 'which is the last write that the old owner may execute?',
     run(cluster) {
       const { c1 } = cluster.ids;

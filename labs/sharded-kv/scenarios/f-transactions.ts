@@ -18,7 +18,7 @@ import {
 } from '../checks/nemesis.ts';
 import { groupOf, observedState } from '../checks/observed-state.ts';
 import { decideTwice } from '../checks/second-decision.ts';
-import { BUSY, LONG_RUN, RACE_LARGEST, RANDOM_MANY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
+import { LONG_RUN, RACE_LARGEST, RANDOM_MANY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import { finishTransactions } from '../checks/transaction-checks.ts';
 import {
@@ -117,7 +117,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'many clients do transactions on few keys, and one order explains them all',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: BUSY,
+    seeds: RANDOM_MANY,
     lookAt: 'which locks does a transaction hold, from when to when?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
@@ -133,7 +133,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot shows a transaction as a whole, or not at all',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: BUSY,
+    seeds: RANDOM_MANY,
     lookAt: 'what does a read at a time do with a key that an undecided transaction may write?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
