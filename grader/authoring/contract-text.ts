@@ -3,7 +3,7 @@
  * `<!-- generated: contract -->` and `<!-- end -->`.
  */
 import type { Clause } from '../lab/clause.ts';
-import { type Envelope, type FaultKind, type FaultLimits } from '../lab/envelope.ts';
+import type { Envelope, FaultKind, FaultLimits } from '../lab/envelope.ts';
 import { isSimulated, type Lab } from '../lab/lab.ts';
 import { wrap } from '../results/text.ts';
 import type { NodeCounts } from '../sim/names.ts';
@@ -97,7 +97,8 @@ const FAULT_SENTENCES: {
   powerFailure: ({ nodes }) => `all ${nodes} can crash at once.`,
   wipe: ({ nodes }) => `${nodes} lose their disks.`,
   pause: ({ nodes }) => `${nodes} pause.`,
-  partition: ({ nodes }) => `links${nodes === 'nodes' ? '' : ` of ${nodes}`} are cut, in any pattern.`,
+  partition: ({ nodes }) =>
+    `links${nodes === 'nodes' ? '' : ` of ${nodes}`} are cut, in any pattern.`,
   oneWayCut: () => 'a cut can be one-way.',
   loss: ({ messages }) => `${messages} are lost.`,
   duplication: ({ messages }, { maxMs }) =>
