@@ -2,17 +2,22 @@
 import { defineLab } from 'faultlab';
 import { recordCalls } from '../kit/calls.ts';
 import { acceptorInvariant } from './checks/acceptors.ts';
+import { CLAUSES } from './checks/clauses.ts';
+import { ENVELOPE } from './checks/envelope.ts';
 import { learnerInvariant } from './checks/learners.ts';
 import { ledgerOf } from './checks/ledger.ts';
 import { proposerInvariant } from './checks/proposers.ts';
+import { trafficInvariant } from './checks/tester.ts';
 import { wellFormed } from './checks/well-formed.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
 import { acceptor } from './scenarios/a-acceptor.ts';
 import { singleDecree } from './scenarios/b-single-decree.ts';
 import { log } from './scenarios/c-log.ts';
+import { takeovers } from './scenarios/c-takeover.ts';
 import { forgetting } from './scenarios/d-forgetting.ts';
 import { reads } from './scenarios/e-reads.ts';
+import { hunts } from './scenarios/h-hunts.ts';
 
 export default defineLab({
   slug: 'paxos',
@@ -25,6 +30,9 @@ export default defineLab({
   peers: { a: [], p: ['a'], r: ['a', 'r'], t: ['a'] },
   randomize: { names: ['a', 'p', 'r'], clocksApartMs: 60_000 },
   hours: '12–16',
+  clauses: CLAUSES,
+  envelope: ENVELOPE,
+  hunts,
   messageFormatters,
   outputFormatters,
   explain,
@@ -32,6 +40,7 @@ export default defineLab({
   invariants: () => [
     recordCalls(),
     wellFormed,
+    trafficInvariant(),
     acceptorInvariant(),
     proposerInvariant(),
     learnerInvariant,
@@ -39,7 +48,7 @@ export default defineLab({
   parts: [
     { id: 'A', title: 'The acceptor', scenarios: acceptor },
     { id: 'B', title: 'One value', needs: ['A'], scenarios: singleDecree },
-    { id: 'C', title: 'A log with a leader', needs: ['B'], scenarios: log },
+    { id: 'C', title: 'A log with a leader', needs: ['B'], scenarios: [...log, ...takeovers] },
     { id: 'D', title: 'Catching up and forgetting', needs: ['C'], scenarios: forgetting },
     { id: 'E', title: 'Reads', needs: ['C'], scenarios: reads },
   ],

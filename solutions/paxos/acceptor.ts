@@ -26,6 +26,8 @@ export default class Acceptor {
   #promised: Ballot;
   /** At most one for each slot. */
   #accepted: readonly Proposal[];
+  /** It need not survive a crash, because leaders repeat `forget`. */
+  #forgottenBelow: Slot = 0;
 
   constructor(node: Context, memory: Memory<Saved>) {
     this.#memory = memory;
@@ -48,15 +50,26 @@ export default class Acceptor {
 
   async #accept(proposal: Proposal): Promise<{ ok: true } | Refusal> {
     if (isBelow(proposal.ballot, this.#promised)) return this.#refusal();
+    const isNew = isBelow(this.#promised, proposal.ballot);
     // An accept is also a promise, because its prepare may have been lost. Otherwise a lower
     // proposal could replace this one.
     this.#promised = proposal.ballot;
-    this.#accepted = [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal];
-    await this.#save();
+    const isStored = this.#store(proposal);
+    await (isNew || isStored ? this.#save() : this.#memory.synced());
     return { ok: true };
   }
 
+  /** Returns false if nothing changes, as for the accept that an idle leader keeps repeating. */
+  #store(proposal: Proposal): boolean {
+    if (proposal.slot < this.#forgottenBelow) return false;
+    const old = this.#accepted.find(({ slot }) => slot === proposal.slot);
+    if (old && !isBelow(old.ballot, proposal.ballot)) return false;
+    this.#accepted = [...this.#accepted.filter((other) => other !== old), proposal];
+    return true;
+  }
+
   #forget(below: Slot): null {
+    this.#forgottenBelow = Math.max(this.#forgottenBelow, below);
     const kept = this.#accepted.filter(({ slot }) => slot >= below);
     if (kept.length === this.#accepted.length) return null;
     this.#accepted = kept;

@@ -26,13 +26,36 @@ export default defineMutants([
     find: 'isBelow(proposal.ballot, this.#promised)',
     replace: 'false',
   }),
+  acceptor('rounds-as-text', {
+    killedBy: 'A1',
+    bug: 'Rounds are compared as text.',
+    find: 'isBelow(ballot, this.#promised)',
+    replace: '`${ballot.round}.${ballot.node}` < `${this.#promised.round}.${this.#promised.node}`',
+  }),
+  acceptor('refusal-without-ballot', {
+    killedBy: 'A1',
+    bug: 'A refusal does not name the promise.',
+    find: '{ ok: false, promised: this.#promised }',
+    replace: '{ ok: false }',
+  }),
+  acceptor('refused-but-stored', {
+    killedBy: 'A1',
+    bug: 'A proposal is stored before its ballot is compared.',
+    find: 'if (isBelow(proposal.ballot, this.#promised))',
+    replace: 'if (isBelow(proposal.ballot, this.#promised) && [this.#store(proposal)])',
+  }),
+  acceptor('refuses-in-silence', {
+    killedBy: 'A1',
+    bug: 'A request with a low ballot gets no reply.',
+    find: 'return { ok: false, promised: this.#promised };',
+    replace: 'return new Promise(() => {});',
+  }),
   acceptor('first-value-stays', {
     killedBy: 'A2',
     bug: 'A slot keeps the first proposal that was accepted for it.',
     common: true,
-    find: 'this.#accepted = [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal];',
-    replace:
-      'if (!this.#accepted.some(({ slot }) => slot === proposal.slot)) this.#accepted = [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal];',
+    find: 'if (old && !isBelow(old.ballot, proposal.ballot)) return false;',
+    replace: 'if (old) return false;',
   }),
   acceptor('report-begins-late', {
     killedBy: 'A2',
@@ -52,6 +75,24 @@ export default defineMutants([
     find: 'ok: true, accepted }',
     replace: 'ok: true, accepted: accepted.map((one) => ({ ...one, ballot })) }',
   }),
+  acceptor('same-value-keeps-its-ballot', {
+    killedBy: 'A2',
+    bug: 'An accept of the value that a slot has is taken for a repetition.',
+    find: 'if (old && !isBelow(old.ballot, proposal.ballot)) return false;',
+    replace: 'if (old?.value === proposal.value) return false;',
+  }),
+  acceptor('proposals-pile-up', {
+    killedBy: 'A2',
+    bug: 'A proposal is added to those of its slot, and replaces none.',
+    find: 'this.#accepted.filter((other) => other !== old)',
+    replace: 'this.#accepted',
+  }),
+  acceptor('own-ballot-not-reported', {
+    killedBy: 'A2',
+    bug: 'A repeated prepare reports nothing of its own ballot.',
+    find: '({ slot }) => slot >= from',
+    replace: '(one) => isBelow(one.ballot, ballot) && one.slot >= from',
+  }),
   acceptor('accept-promises-nothing', {
     killedBy: 'A3',
     bug: 'An accept with a higher ballot does not raise the promise.',
@@ -69,7 +110,7 @@ export default defineMutants([
   acceptor('ok-before-the-disk', {
     killedBy: 'A4',
     bug: 'An accept is answered while it is being written.',
-    find: 'await this.#save();',
+    find: 'await (isNew || isStored ? this.#save() : this.#memory.synced());',
     replace: 'void this.#save();',
   }),
   acceptor('repetition-does-not-wait', {
@@ -78,13 +119,43 @@ export default defineMutants([
     find: 'await (isNew ? this.#save() : this.#memory.synced());',
     replace: 'if (isNew) await this.#save();',
   }),
+  {
+    name: 'promise-of-accept-not-saved',
+    killedBy: 'A4',
+    bug: 'An accept raises the promise in memory, but only that of a prepare is saved.',
+    edit: [
+      {
+        file: 'acceptor.ts',
+        find: 'this.#promised = ballot;',
+        replace: 'this.#promised = this.prepared = ballot;',
+      },
+      {
+        file: 'acceptor.ts',
+        find: '{ promised: this.#promised, accepted',
+        replace: '{ promised: this.prepared ?? this.#memory.found?.promised, accepted',
+      },
+    ],
+  },
+  acceptor('repeated-accept-does-not-wait', {
+    killedBy: 'A4',
+    bug: 'A repeated accept is answered while the first is being written.',
+    find: 'await (isNew || isStored ? this.#save() : this.#memory.synced());',
+    replace: 'if (isNew || isStored) await this.#save();',
+  }),
   acceptor('changed-after-the-write', {
     killedBy: 'A5',
     bug: 'An accepted proposal is written first, and enters the state afterwards.',
     common: true,
-    find: 'this.#accepted = [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal];',
+    find: 'const isStored =',
     replace:
-      'await this.#memory.save({ promised: this.#promised, accepted: [...this.#accepted, proposal] });\nthis.#accepted = [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal];',
+      'await this.#memory.save({ promised: this.#promised, accepted: [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal] });\nconst isStored =',
+  }),
+  acceptor('promise-set-after-the-write', {
+    killedBy: 'A6',
+    bug: 'A promise is written first, and enters the state afterwards.',
+    find: 'this.#promised = ballot;',
+    replace:
+      'if (isNew) await this.#memory.save({ promised: ballot, accepted: this.#accepted });\nthis.#promised = ballot;',
   }),
   proposer('own-value-anyway', {
     killedBy: 'B1',
@@ -105,6 +176,12 @@ export default defineMutants([
     find: 'node: node.id',
     replace: "node: ''",
   }),
+  proposer('empty-value-is-none', {
+    killedBy: 'B1',
+    bug: 'A reported value that is empty is taken for no report.',
+    find: '?.value ?? own',
+    replace: '?.value || own',
+  }),
   attempt('half-is-enough', {
     killedBy: 'B2',
     bug: 'Half of the acceptors count as a majority.',
@@ -123,6 +200,20 @@ export default defineMutants([
     bug: 'All acceptors are asked again, and each ok counts.',
     find: 'for (const acceptor of acceptors) void retry(acceptor);',
     replace: 'acceptors.forEach(retry);\nsetTimeout(() => acceptors.forEach(retry), 300);',
+  }),
+  attempt('timeout-not-caught', {
+    killedBy: 'B2',
+    bug: 'The timeout of one call ends the whole attempt with an error.',
+    find: 'return new Promise((resolve) => {',
+    replace:
+      "return new Promise((resolve, reject) => {\nsetTimeout(() => reject(new Error('no majority')), 1000);",
+  }),
+  attempt('accepts-counted-twice', {
+    killedBy: 'B2',
+    bug: 'In phase 2 all acceptors are asked again, and each ok counts.',
+    find: 'for (const acceptor of acceptors) void retry(acceptor);',
+    replace:
+      'acceptors.forEach(retry);\nif (this.isPrepared) setTimeout(() => acceptors.forEach(retry), 300);\nthis.isPrepared = true;',
   }),
   attempt('first-report-wins', {
     killedBy: 'B3',
@@ -164,6 +255,13 @@ export default defineMutants([
     find: 'return oks !== undefined;',
     replace: 'return true;',
   }),
+  attempt('waits-for-a-majority-of-refusals', {
+    killedBy: 'B4',
+    bug: 'An attempt ends only when a majority has said ok, or has refused.',
+    find: 'else if (reply && !this.isOver) {',
+    replace:
+      'else if (reply && !this.isOver && 2 * (this.refusals = (this.refusals ?? 0) + 1) > acceptors.length) {',
+  }),
   proposer('round-not-saved', {
     killedBy: 'B5',
     bug: 'A proposer begins with round 1 in each life.',
@@ -176,6 +274,12 @@ export default defineMutants([
     bug: 'A round is used while it is being written.',
     find: 'await this.#memory.save',
     replace: 'void this.#memory.save',
+  }),
+  proposer('only-first-round-saved', {
+    killedBy: 'B5',
+    bug: 'The round is saved when a life begins, but not after a refusal.',
+    find: 'await this.#memory.save(++round);',
+    replace: 'if (round++ === (this.#memory.found ?? 0)) await this.#memory.save(round);',
   }),
   proposer('tries-again-at-once', {
     killedBy: 'B6',
@@ -196,6 +300,56 @@ export default defineMutants([
     find: 'await attempt.prepare(0)',
     replace: '(this.reported ??= await attempt.prepare(0))',
   }),
+  {
+    name: 'late-promise-counts',
+    killedBy: 'B9',
+    bug: 'A late promise for the last ballot counts for the next.',
+    common: true,
+    edit: [
+      {
+        file: 'attempt.ts',
+        find: 'const oks: Ok[] = [];',
+        replace: 'const oks = (latestOks = []);',
+      },
+      {
+        file: 'attempt.ts',
+        find: 'if (reply?.ok) oks.push(reply);',
+        replace: 'if (reply?.ok) (this.isOver ? latestOks : oks).push(reply);',
+      },
+      {
+        file: 'attempt.ts',
+        find: 'export class Attempt',
+        replace: 'let latestOks;\nexport class Attempt',
+      },
+      { file: 'proposer.ts', find: 'BACK_OFF_MS = 500', replace: 'BACK_OFF_MS = 250' },
+    ],
+  },
+  attempt('equal-reports-are-chosen', {
+    killedBy: 'B9',
+    bug: 'A value that a majority reports counts as chosen, whatever the ballots.',
+    find: 'const highest = new Map<Slot, Proposal>();',
+    replace:
+      'if (promises.every(({ accepted }) => accepted.length > 0 && accepted[0].value === promises[0].accepted[0].value)) this.accept = async () => true;\nconst highest = new Map<Slot, Proposal>();',
+  }),
+  attempt('phase-gives-up', {
+    killedBy: 'B10',
+    bug: 'An acceptor is asked a hundred times, and then never again.',
+    find: 'while (!reply &&',
+    replace: 'for (let tries = 0; tries < 100; tries++) if (!reply &&',
+  }),
+  attempt('back-off-without-limit', {
+    killedBy: 'B10',
+    bug: 'The wait between two calls doubles without a limit.',
+    find: 'await ask(acceptor).catch(unanswered);',
+    replace:
+      'await ask(acceptor).catch(() => new Promise((go) => setTimeout(go, (this.waitMs = 1.3 * (this.waitMs ?? 5)))));',
+  }),
+  attempt('timeout-too-short', {
+    killedBy: 'B10',
+    bug: 'A call waits for 50 ms.',
+    find: 'timeoutMs: 200',
+    replace: 'timeoutMs: 50',
+  }),
   replica('followers-learn-nothing', {
     killedBy: 'C1',
     bug: 'Only the leader learns what is chosen.',
@@ -205,15 +359,53 @@ export default defineMutants([
   replica('applied-when-proposed', {
     killedBy: 'C1',
     bug: 'The leader applies a command as it proposes it.',
-    find: 'if (await this.#attempt?.accept',
-    replace: 'if (this.#attempt?.accept',
+    find: 'if (!(await this.#attempt?.accept(slot, value))) return false;',
+    replace: 'void this.#attempt?.accept(slot, value);',
+  }),
+  replica('follower-takes-commands', {
+    killedBy: 'C1',
+    bug: 'A replica that does not lead returns true from propose.',
+    find: "'leader') return false;",
+    replace: "'leader') return true;",
+  }),
+  replica('ballot-not-shown', {
+    killedBy: 'C1',
+    bug: 'inspect shows no ballot.',
+    find: 'this.#attempt?.ballot ?? NO_BALLOT',
+    replace: 'NO_BALLOT',
+  }),
+  replica('leads-before-phase-one', {
+    killedBy: 'C1',
+    bug: 'A candidate says that it leads.',
+    find: "this.#role = 'candidate';",
+    replace: "this.#role = 'leader';",
+  }),
+  replica('empty-command-is-a-no-op', {
+    killedBy: 'C1',
+    bug: 'An empty command is proposed as a no-op.',
+    find: 'this.#nextSlot++, command',
+    replace: 'this.#nextSlot++, command || null',
+  }),
+  replica('equal-commands-merged', {
+    killedBy: 'C1',
+    bug: 'A command that equals the one before it gets no slot.',
+    find: 'void this.#choose(this.#nextSlot++, command);',
+    replace:
+      'if (command !== this.last) void this.#choose(this.#nextSlot++, command);\nthis.last = command;',
+  }),
+  replica('commands-numbered', {
+    killedBy: 'C1',
+    bug: 'A leader puts a number before each command.',
+    find: 'this.#nextSlot++, command',
+    replace: 'this.#nextSlot++, `${this.#nextSlot}:${command}`',
   }),
   replica('both-phases-each-time', {
     killedBy: 'C2',
     bug: 'The leader runs phase 1 for every command.',
     common: true,
-    find: 'if (await this.#attempt?.accept',
-    replace: 'if ((await this.#attempt?.prepare(slot)) && await this.#attempt?.accept',
+    find: 'if (!(await this.#attempt?.accept(slot, value))) return false;',
+    replace:
+      'if (value !== null) await this.#attempt?.prepare(slot);\nif (!(await this.#attempt?.accept(slot, value))) return false;',
   }),
   replica('silent-when-idle', {
     killedBy: 'C2',
@@ -224,9 +416,16 @@ export default defineMutants([
   replica('slot-after-slot', {
     killedBy: 'C2',
     bug: 'A slot is proposed only when the one before it is chosen.',
-    find: 'if (await this.#attempt?.accept',
+    find: 'if (!(await this.#attempt?.accept(slot, value))) return false;',
     replace:
-      'while (this.#log.length < slot) await new Promise((go) => setTimeout(go, 5));\nif (await this.#attempt?.accept',
+      'while (this.#log.length < slot) await new Promise((go) => setTimeout(go, 5));\nif (!(await this.#attempt?.accept(slot, value))) return false;',
+  }),
+  replica('probes-with-prepare', {
+    killedBy: 'C2',
+    bug: 'An idle leader repeats phase 1 to see whether it still leads.',
+    find: 'isConfirmed = await this.#choose(slot, null);',
+    replace:
+      'isConfirmed = (await this.#choose(slot, null)) && (await this.#attempt.prepare(slot));',
   }),
   replica('gaps-stay', {
     killedBy: 'C3',
@@ -259,8 +458,15 @@ export default defineMutants([
     killedBy: 'C4',
     bug: 'Values enter the log in the order in which they are chosen.',
     common: true,
-    find: 'this.#learn(slot, [value])',
-    replace: 'this.#learn(this.#log.length, [value])',
+    find: 'this.#learn(slot, [value]);',
+    replace: 'this.#learn(value === null ? slot : this.#log.length, [value]);',
+  }),
+  replica('gap-saved-as-a-no-op', {
+    killedBy: 'C4',
+    bug: 'Chosen values are saved in an array by slot, whose holes come back as no-ops.',
+    find: 'if (this.#log.length === before) return;',
+    replace:
+      'const log = [...this.#log];\nfor (const [slot, value] of this.#outOfOrder) log[slot] = value;\nif (this.#log.length === before) return void (log.length > before && this.#memory.save({ round: this.#round, log }));',
   }),
   attempt('asked-only-once', {
     killedBy: 'C4',
@@ -274,25 +480,55 @@ export default defineMutants([
     find: 'attempt.prepare(this.#log.length)',
     replace: 'attempt.prepare(this.#log.length && this.#log.length + 1)',
   }),
-  replica('leader-ignores-refusals', {
+  {
+    name: 'leader-ignores-refusals',
     killedBy: 'C6',
     bug: 'A leader steps down only for a heartbeat of another.',
     common: true,
-    find: '(promised) => this.#follow(promised)',
-    replace: "(promised) => this.#role === 'leader' || this.#follow(promised)",
-  }),
+    edit: [
+      {
+        file: 'replica.ts',
+        find: '(promised) => this.#follow(promised)',
+        replace: "(promised) => this.#role === 'leader' || this.#follow(promised)",
+      },
+      {
+        file: 'replica.ts',
+        find: '(isConfirmed ? probe() : this.#follow(NO_BALLOT))',
+        replace: 'probe()',
+      },
+    ],
+  },
+  {
+    name: 'deposed-leader-keeps-its-role',
+    killedBy: 'C6',
+    bug: 'A leader that hears of a higher ballot stops working, but still says that it leads.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: "this.#role = 'follower';",
+        replace: "if (this.#role !== 'leader') this.#role = 'follower';",
+      },
+    ],
+  },
   replica('campaign-before-the-disk', {
     killedBy: 'C7',
     bug: 'A replica campaigns while its round is being written.',
     find: 'await this.#save();',
     replace: 'void this.#save();',
   }),
+  replica('log-replaces-the-round', {
+    killedBy: 'C7',
+    bug: 'The log is saved with the round that the replica found when it booted.',
+    find: 'void this.#save();',
+    replace:
+      'const { length } = this.#log;\nthis.#memory.save({ round: this.#memory.found?.round, log: this.#log }).then(() => (this.#durable = length));',
+  }),
   replica('repeated-in-the-new-ballot', {
     killedBy: 'C8',
     bug: 'An unanswered accept is repeated with whatever ballot the replica has by then.',
-    find: 'if (await this.#attempt?.accept(slot, value)) this',
+    find: 'if (!(await this.#attempt?.accept(slot, value))) return false;',
     replace:
-      'while (!(await this.#attempt.accept(slot, value))) await new Promise((go) => setTimeout(go, 200));\nthis',
+      'while (!(await this.#attempt.accept(slot, value))) await new Promise((go) => setTimeout(go, 200));',
   }),
   replica('next-slot-of-last-time', {
     killedBy: 'C9',
@@ -305,6 +541,117 @@ export default defineMutants([
     bug: 'The values of a heartbeat are appended, wherever they begin.',
     find: 'this.#learn(from, values);',
     replace: 'this.#learn(this.#log.length, values);',
+  }),
+  replica('leader-never-probes', {
+    killedBy: 'C10',
+    bug: 'A leader without commands never turns to the acceptors.',
+    common: true,
+    find: '(isConfirmed ? probe() : this.#follow(NO_BALLOT))',
+    replace: 'isConfirmed',
+  }),
+  replica('leader-ignores-silence', {
+    killedBy: 'C11',
+    bug: 'A leader steps down when it is refused, but not when no acceptor answers.',
+    common: true,
+    find: '(isConfirmed ? probe() : this.#follow(NO_BALLOT))',
+    replace: 'isConfirmed && probe()',
+  }),
+  attempt('half-is-enough-for-a-log', {
+    killedBy: 'C12',
+    bug: 'A replica takes half of the acceptors for a majority.',
+    find: '2 * oks.length > acceptors.length',
+    replace: "2 * oks.length > acceptors.length - (this.#node.id.startsWith('r') ? 1 : 0)",
+  }),
+  attempt('majority-of-all-peers', {
+    killedBy: 'C12',
+    bug: 'A replica counts the other replicas when it works out a majority.',
+    find: '2 * oks.length > acceptors.length',
+    replace: '2 * oks.length > Math.min(this.#node.peers.length, 2 * acceptors.length - 1)',
+  }),
+  attempt('accept-gives-up', {
+    killedBy: 'C13',
+    bug: 'A leader stops repeating an accept after ten seconds, and stays leader.',
+    find: "const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL));",
+    replace:
+      "let calls = 150;\nconst oks = await this.#quorum((to) => calls-- > 0 ? this.#node.call(to, 'accept', args, CALL) : new Promise(() => {}));",
+  }),
+  replica('refusal-raises-no-round', {
+    killedBy: 'C14',
+    bug: 'A replica that is refused campaigns with its own next round.',
+    find: 'this.#round = Math.max(this.#round, round);',
+    replace: '',
+  }),
+  replica('slots-sorted-as-text', {
+    killedBy: 'C14',
+    bug: 'A new leader finds the last reported slot by sorting the slots as text.',
+    find: '...reported.keys()',
+    replace: '[...reported.keys()].sort().at(-1) ?? -1',
+  }),
+  attempt('command-beats-no-op', {
+    killedBy: 'C14',
+    bug: 'A reported command is preferred to a no-op with a higher ballot.',
+    find: '!known || isBelow(known.ballot, proposal.ballot)',
+    replace: '!known || (proposal.value !== null && isBelow(known.ballot, proposal.ballot))',
+  }),
+  {
+    name: 'acceptances-of-old-ballots-count',
+    killedBy: 'C15',
+    bug: 'A replica counts the oks for a slot over all its ballots.',
+    edit: [
+      {
+        file: 'attempt.ts',
+        find: "const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL));",
+        replace:
+          "const voters = (votersOf[slot] ??= new Set());\nconst oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL).then((reply) => (reply.ok && voters.add(to), reply)));\nif (2 * voters.size > acceptorsIn(this.#node.peers).length) return true;",
+      },
+      {
+        file: 'attempt.ts',
+        find: 'export class Attempt',
+        replace: 'const votersOf = {};\nexport class Attempt',
+      },
+    ],
+  },
+  replica('old-campaign-goes-on', {
+    killedBy: 'C15',
+    bug: 'A campaign goes on after its candidate has heard of a higher ballot.',
+    find: 'if (this.#attempt) this.#attempt.isOver = true;',
+    replace: '',
+  }),
+  replica('one-value-for-each-heartbeat', {
+    killedBy: 'C16',
+    bug: 'A replica that is behind gets one value with each heartbeat.',
+    find: 'VALUES_PER_MESSAGE_MAX = 100',
+    replace: 'VALUES_PER_MESSAGE_MAX = 1',
+  }),
+  {
+    name: 'replica-never-goes-back',
+    killedBy: 'C16',
+    bug: 'A leader never sends again what a replica has once applied.',
+    edit: [
+      { file: 'replica.ts', find: 'return this.#durable;', replace: 'return this.#log.length;' },
+      {
+        file: 'replica.ts',
+        find: 'this.#durableOf.set(other, slots)',
+        replace: 'this.#durableOf.set(other, Math.max(slots, this.#durableOf.get(other)))',
+      },
+      {
+        file: 'replica.ts',
+        find: 'setInterval(() => this.#sendForget(), FORGET_MS),',
+        replace: '',
+      },
+    ],
+  },
+  replica('probe-too-impatient', {
+    killedBy: 'C17',
+    bug: 'A leader steps down when the acceptors take 80 ms.',
+    find: 'PROBE_MS = 500',
+    replace: 'PROBE_MS = 80',
+  }),
+  replica('candidate-ignores-refusals', {
+    killedBy: 'C18',
+    bug: 'A candidate that is refused waits for the heartbeat of the winner.',
+    find: '(promised) => this.#follow(promised)',
+    replace: "(promised) => this.#role === 'candidate' || this.#follow(promised)",
   }),
   acceptor('forgets-one-more', {
     killedBy: 'D1',
@@ -324,6 +671,19 @@ export default defineMutants([
     find: 'void this.#save();',
     replace: '',
   }),
+  acceptor('forgotten-slot-promises-nothing', {
+    killedBy: 'D1',
+    bug: 'An accept for a forgotten slot gets an ok, whatever its ballot.',
+    find: 'if (isBelow(proposal.ballot, this.#promised))',
+    replace:
+      'if (proposal.slot < this.#forgottenBelow) return { ok: true };\nif (isBelow(proposal.ballot, this.#promised))',
+  }),
+  acceptor('forgotten-slot-not-saved', {
+    killedBy: 'D1',
+    bug: 'An accept for a forgotten slot raises the promise only in memory.',
+    find: 'isNew || isStored ?',
+    replace: 'isStored ?',
+  }),
   replica('forget-sent-once', {
     killedBy: 'D2',
     bug: 'A forget is sent only when its number has grown.',
@@ -331,6 +691,13 @@ export default defineMutants([
     find: 'Math.min(this.#durable, ...this.#durableOf.values());',
     replace:
       'Math.min(this.#durable, ...this.#durableOf.values());\nif (this.told === below) return;\nthis.told = below;',
+  }),
+  replica('forget-until-answered', {
+    killedBy: 'D2',
+    bug: 'A forget is repeated only until it is answered.',
+    find: "this.#node.call(acceptor, 'forget', { below }, CALL).catch(unanswered);",
+    replace:
+      "if (this[acceptor] !== below) this.#node.call(acceptor, 'forget', { below }, CALL).then(() => (this[acceptor] = below), unanswered);",
   }),
   replica('silent-replica-left-out', {
     killedBy: 'D3',
@@ -358,6 +725,12 @@ export default defineMutants([
     find: 'memory.found?.log ?? []',
     replace: '[]',
   }),
+  replica('durable-as-after-the-write', {
+    killedBy: 'D4',
+    bug: 'What was applied during a write counts as durable when that write ends.',
+    find: 'this.#durable = length;',
+    replace: 'this.#durable = this.#log.length;',
+  }),
   replica('log-as-before-phase-one', {
     killedBy: 'D5',
     bug: 'A new leader goes by the length that its log had before phase 1.',
@@ -371,6 +744,18 @@ export default defineMutants([
     find: 'await this.#save();',
     replace: 'await this.#memory.save({ round: this.#round, log: [] });',
   }),
+  acceptor('holes-stay-on-the-disk', {
+    killedBy: 'D7',
+    bug: 'A forgotten slot is saved as a hole in an array.',
+    find: '{ promised: this.#promised, accepted',
+    replace: '{ holes: Array(this.#forgottenBelow), promised: this.#promised, accepted',
+  }),
+  acceptor('forget-undoes-an-accept', {
+    killedBy: 'D8',
+    bug: 'A forget picks the slots to keep, waits for the disk, and only then replaces the state.',
+    find: 'this.#accepted = kept;',
+    replace: 'this.#memory.synced().then(() => (this.#accepted = kept)).then(() => this.#save());',
+  }),
   replica('read-is-a-no-op', {
     killedBy: 'E1',
     bug: 'Each read puts a no-op into the log.',
@@ -383,6 +768,24 @@ export default defineMutants([
     bug: 'An acceptor writes for a prepare that changes nothing.',
     find: 'await (isNew ? this.#save() : this.#memory.synced());',
     replace: 'await this.#save();',
+  }),
+  replica('followers-answer', {
+    killedBy: 'E1',
+    bug: 'A replica that does not lead answers with what it has applied.',
+    find: "'leader') return null;",
+    replace: "'leader') return this.#log.length;",
+  }),
+  acceptor('saves-each-accept', {
+    killedBy: 'E1',
+    bug: 'An acceptor writes for an accept that changes nothing.',
+    find: 'await (isNew || isStored ? this.#save() : this.#memory.synced());',
+    replace: 'await this.#save();',
+  }),
+  acceptor('saves-each-forget', {
+    killedBy: 'E1',
+    bug: 'An acceptor writes for a forget that changes nothing.',
+    find: 'if (kept.length === this.#accepted.length) return null;',
+    replace: '',
   }),
   replica('read-unconfirmed', {
     killedBy: 'E2',
@@ -398,19 +801,6 @@ export default defineMutants([
     replace:
       'if (!(performance.now() < this.untilMs)) {\nif (!(await this.#attempt?.prepare(slots))) return null;\nthis.untilMs = performance.now() + 100;\n}',
   }),
-  replica('read-of-what-is-applied', {
-    killedBy: 'E3',
-    bug: 'A new leader answers with what it has applied so far.',
-    common: true,
-    find: 'const slots = this.#nextSlot;',
-    replace: 'const slots = this.#log.length;',
-  }),
-  replica('read-does-not-wait', {
-    killedBy: 'E3',
-    bug: 'A read counts slots that are still open.',
-    find: 'if (slots <= this.#log.length) return slots;',
-    replace: 'return slots;',
-  }),
   replica('silence-confirms', {
     killedBy: 'E2',
     bug: 'A read that nobody refuses within 150 ms counts as confirmed.',
@@ -425,6 +815,26 @@ export default defineMutants([
     replace:
       "await Promise.any(acceptorsIn(this.#node.peers).map((to) => this.#node.call(to, 'prepare', { ballot: this.#attempt.ballot, from: slots }))).then(({ ok }) => ok, () => false)",
   }),
+  replica('read-of-what-is-applied', {
+    killedBy: 'E3',
+    bug: 'A new leader answers with what it has applied so far.',
+    common: true,
+    find: 'const slots = this.#nextSlot;',
+    replace: 'const slots = this.#log.length;',
+  }),
+  replica('read-does-not-wait', {
+    killedBy: 'E3',
+    bug: 'A read counts slots that are still open.',
+    find: 'if (slots <= this.#log.length) return slots;',
+    replace: 'return slots;',
+  }),
+  replica('read-loses-patience', {
+    killedBy: 'E3',
+    bug: 'A read that has waited for two seconds is answered with what is applied by then.',
+    find: 'return new Promise((answer) => this.#reads.push({ slots, answer }));',
+    replace:
+      'return new Promise((answer) => {\nthis.#reads.push({ slots, answer });\nsetTimeout(() => answer(this.#log.length), 2000);\n});',
+  }),
   replica('read-joins-a-confirmation', {
     killedBy: 'E4',
     bug: 'A read shares a confirmation that began before it.',
@@ -432,16 +842,38 @@ export default defineMutants([
     replace:
       'await (this.shared ??= this.#attempt.prepare(slots).finally(() => { this.shared = undefined; }))',
   }),
+  replica('confirmed-until-a-timer', {
+    killedBy: 'E4',
+    bug: 'A confirmation is trusted until a timer of 100 ms fires.',
+    find: 'if (!(await this.#attempt?.prepare(slots))) return null;',
+    replace:
+      'if (!this.isTrusted) {\nif (!(await this.#attempt?.prepare(slots))) return null;\nthis.isTrusted = true;\nsetTimeout(() => (this.isTrusted = false), 100);\n}',
+  }),
   replica('reads-left-waiting', {
     killedBy: 'E5',
     bug: 'A leader that steps down leaves its reads waiting.',
     find: 'for (const { answer } of this.#reads.splice(0)) answer(null);',
     replace: '',
   }),
-  replica('followers-answer', {
-    killedBy: 'E6',
-    bug: 'A replica that does not lead answers with what it has applied.',
-    find: "'leader') return null;",
-    replace: "'leader') return this.#log.length;",
+  replica('read-waits-for-a-quiet-log', {
+    killedBy: 'E7',
+    bug: 'A read waits until no slot is open.',
+    find: 'if (slots <= this.#log.length) return slots;',
+    replace:
+      "while (this.#role === 'leader' && this.#log.length < this.#nextSlot) await new Promise((go) => setTimeout(go, 5));\nreturn this.#role === 'leader' ? slots : null;",
+  }),
+  replica('confirmation-not-repeated', {
+    killedBy: 'E7',
+    bug: 'A read whose requests are lost waits for ever.',
+    find: 'await this.#attempt?.prepare(slots)',
+    replace:
+      "await new Promise((go) => { const all = acceptorsIn(this.#node.peers); let oks = 0; for (const to of all) this.#node.call(to, 'prepare', { ballot: this.#attempt.ballot, from: slots }).then(({ ok }) => (!ok || 2 * ++oks > all.length) && go(ok), unanswered); })",
+  }),
+  replica('candidate-keeps-reads', {
+    killedBy: 'E8',
+    bug: 'A read that comes during a campaign is never answered.',
+    find: "if (this.#role !== 'leader') return null;",
+    replace:
+      "if (this.#role === 'candidate') return new Promise(() => {});\nif (this.#role !== 'leader') return null;",
   }),
 ]);

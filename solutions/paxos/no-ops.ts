@@ -4,7 +4,12 @@ const REFUSAL = { ok: false, promised: { round: 1e9, node: 't1' } };
 
 export default {
   'remembers nothing': {
-    earns: { D3: 'only one replica restarts, and the leader sends it all again' },
+    earns: {
+      C6: 'only replicas restart, and they hear of a higher ballot before they campaign',
+      C8: 'only a replica restarts, and it hears of a higher ballot before it campaigns',
+      C13: 'the replica that stays up has the whole log, and the highest ballot',
+      D3: 'only one replica restarts, and the leader sends it all again',
+    },
   },
   'refuses everything': { handlers: { prepare: REFUSAL, accept: REFUSAL } },
   'says ok to everything': {

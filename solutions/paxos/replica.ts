@@ -23,6 +23,8 @@ const HEARTBEAT_MS = 60;
 const FORGET_MS = 300;
 /** A replica that hears no leader for one to two times this long campaigns. */
 const ELECTION_MS = 300;
+/** A leader asks the acceptors this often whether it still leads, and waits as long for them. */
+const PROBE_MS = 500;
 const VALUES_PER_MESSAGE_MAX = 100;
 
 interface Heartbeat {
@@ -122,12 +124,29 @@ export default class Replica implements ReplicaLike {
     this.#timers = [
       setInterval(beat, HEARTBEAT_MS),
       setInterval(() => this.#sendForget(), FORGET_MS),
+      this.#keepProbing(this.#nextSlot++),
     ];
     beat();
   }
 
-  async #choose(slot: Slot, value: Value): Promise<void> {
-    if (await this.#attempt?.accept(slot, value)) this.#learn(slot, [value]);
+  /**
+   * Proposes a no-op for a slot, again and again. Without that, an idle leader would not notice a
+   * higher ballot, and one that has lost the acceptors would keep the others from campaigning.
+   */
+  #keepProbing(slot: Slot): ReturnType<typeof setInterval> {
+    let isConfirmed = false;
+    const probe = async () => {
+      isConfirmed = false;
+      isConfirmed = await this.#choose(slot, null);
+    };
+    void probe();
+    return setInterval(() => (isConfirmed ? probe() : this.#follow(NO_BALLOT)), PROBE_MS);
+  }
+
+  async #choose(slot: Slot, value: Value): Promise<boolean> {
+    if (!(await this.#attempt?.accept(slot, value))) return false;
+    this.#learn(slot, [value]);
+    return true;
   }
 
   #heartbeat(ballot: Ballot): void {

@@ -32,6 +32,7 @@ const variants: readonly Variant[] = [
       { file: 'replica.ts', find: 'HEARTBEAT_MS = 60', replace: 'HEARTBEAT_MS = 250' },
       { file: 'replica.ts', find: 'ELECTION_MS = 300', replace: 'ELECTION_MS = 1000' },
       { file: 'replica.ts', find: 'FORGET_MS = 300', replace: 'FORGET_MS = 2000' },
+      { file: 'replica.ts', find: 'PROBE_MS = 500', replace: 'PROBE_MS = 1200' },
     ],
   },
   {
@@ -61,9 +62,9 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'acceptor.ts',
-        find: 'await this.#save();',
+        find: 'return { ok: true };',
         replace:
-          'await this.#save();\nawait new Promise((go) => setTimeout(go, 15 * Math.random()));',
+          'await new Promise((go) => setTimeout(go, 15 * Math.random()));\nreturn { ok: true };',
       },
     ],
   },
@@ -76,6 +77,46 @@ const variants: readonly Variant[] = [
         find: 'void this.#save();',
         replace:
           "void this.#save();\nif (this.#role === 'leader') this.#heartbeat(this.#attempt.ballot);",
+      },
+    ],
+  },
+  {
+    name: 'strict',
+    what: 'Throws when the grader breaks a promise of the contract.',
+    edit: [
+      {
+        file: 'proposer.ts',
+        find: 'let round = this.#memory.found ?? 0;',
+        replace: `if (typeof own !== 'string' || own.length > 2000) throw new Error('an odd value');
+if (wasAsked) throw new Error('decide was called twice in one life');
+wasAsked = true;
+let round = this.#memory.found ?? 0;`,
+      },
+      {
+        file: 'proposer.ts',
+        find: 'export default',
+        replace: 'let wasAsked = false;\nexport default',
+      },
+      {
+        file: 'replica.ts',
+        find: 'propose(command: string): boolean {',
+        replace: `propose(command: string): boolean {
+if (typeof command !== 'string' || command.length > 2000) throw new Error('an odd command');`,
+      },
+      {
+        file: 'acceptor.ts',
+        find: 'const isStored =',
+        replace: `const { ballot, slot, value } = proposal;
+const key = JSON.stringify([ballot.round, ballot.node, slot]);
+if (!(ballot.round >= 1 && slot >= 0)) throw new Error('an odd proposal');
+if (values.has(key) && values.get(key) !== value) throw new Error('two values in one ballot');
+values.set(key, value);
+const isStored =`,
+      },
+      {
+        file: 'acceptor.ts',
+        find: 'export default',
+        replace: 'const values = new Map();\nexport default',
       },
     ],
   },

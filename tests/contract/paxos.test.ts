@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('paxos');
+await contract('paxos', { isCostly: true });

@@ -23,18 +23,32 @@ import type { PaxosContract, PaxosMessage } from './types.ts';
 type Timed<What> = What & { readonly atMs: number };
 type OkReply = Timed<{ readonly ballot: Ballot; readonly method: string }>;
 
+/** What an acceptor had already said when a request first arrived. */
+interface Arrival {
+  readonly highestOk: OkReply | undefined;
+  /** How many proposals it had accepted. */
+  readonly acceptedCount: number;
+}
+
+type SentPromise = Timed<Prepare & Pick<Arrival, 'acceptedCount'>> & {
+  readonly reports: ReadonlyMap<Slot, Proposal>;
+};
+/** `ordinal` counts the proposals that the acceptor had accepted before. */
+type Accepted = Timed<Proposal> & { readonly ordinal: number };
+
 class AcceptorChecker {
   readonly #id: NodeId;
   readonly #context: InvariantContext;
   lastCrashMs = -1;
   #forgottenBelow: Slot = 0;
   #highestOk: OkReply | undefined;
-  /** For each request, keyed by its arguments: the highest ok that was sent before it arrived. */
-  readonly #highestAtArrival = new WeakMap<object, OkReply | undefined>();
+  /** Keyed by the arguments of a request, which its copies and its reply share. */
+  readonly #arrivals = new WeakMap<object, Arrival>();
   readonly #ballots = new Set<string>();
+  /** The proposals that have arrived in time to be accepted. */
   readonly #proposals = new Map<string, Value>();
-  readonly #promises: Timed<Prepare & Promised>[] = [];
-  readonly #accepted: Timed<Proposal>[] = [];
+  readonly #promises: SentPromise[] = [];
+  readonly #accepted = new Map<string, Accepted>();
 
   constructor(id: NodeId, context: InvariantContext) {
     this.#id = id;
@@ -46,9 +60,14 @@ class AcceptorChecker {
       this.#forgottenBelow = Math.max(this.#forgottenBelow, m.args.below);
       return;
     }
-    if (!this.#highestAtArrival.has(m.args)) this.#highestAtArrival.set(m.args, this.#highestOk);
+    const ledger = ledgerOf(this.#context);
+    if (isBelow(ledger.highestBallot, m.args.ballot)) ledger.highestBallot = m.args.ballot;
+    const highestOk = this.#highestOk;
+    if (!this.#arrivals.has(m.args))
+      this.#arrivals.set(m.args, { highestOk, acceptedCount: this.#accepted.size });
     this.#ballots.add(formatBallot(m.args.ballot));
-    if (m.method === 'accept') this.#proposals.set(keyOf(m.args), m.args.value);
+    const isTooLate = highestOk !== undefined && isBelow(m.args.ballot, highestOk.ballot);
+    if (m.method === 'accept' && !isTooLate) this.#proposals.set(keyOf(m.args), m.args.value);
   }
 
   onReply(m: Extract<PaxosMessage, { kind: 'reply'; method: 'prepare' | 'accept' }>): void {
@@ -59,24 +78,46 @@ class AcceptorChecker {
       return;
     }
     const ok = { ballot, method, atMs: this.#context.nowMs };
-    this.#expectPromiseKept(this.#highestAtArrival.get(args), ok);
+    const { highestOk, acceptedCount = 0 } = this.#arrivals.get(args) ?? {};
+    this.#expectPromiseKept(highestOk, ok);
     if (this.#highestOk === undefined || isBelow(this.#highestOk.ballot, ballot))
       this.#highestOk = ok;
     if (method === 'accept') {
       this.#recordAccepted(args);
       return;
     }
-    const promise = { ...reply, ...args, atMs: ok.atMs };
-    for (const proposal of reply.accepted) this.#expectWasProposed(proposal);
-    for (const proposal of this.#accepted) this.#expectReported(promise, proposal);
+    const reports = this.#reportsBySlot(reply);
+    const promise = { ballot, from: args.from, reports, acceptedCount, atMs: ok.atMs };
+    for (const proposal of this.#accepted.values()) this.#expectReported(promise, proposal);
     this.#promises.push(promise);
     for (const proposal of reply.accepted) this.#recordAccepted(proposal);
   }
 
-  #recordAccepted({ ballot, slot, value }: Proposal): void {
-    const timed = { ballot, slot, value, atMs: this.#context.nowMs };
+  #reportsBySlot({ accepted }: Promised): Map<Slot, Proposal> {
+    const reports = new Map<Slot, Proposal>();
+    for (const proposal of accepted) {
+      this.#expectWasProposed(proposal);
+      const other = reports.get(proposal.slot);
+      if (other !== undefined)
+        this.#context.fail({
+          kind: 'contract',
+          ruleId: 'slot-reported-twice',
+          rule: 'A promise reports one proposal for each slot (contract, Promised)',
+          evidence: `one promise of ${this.#id} reported ${formatProposal(other)}, and ${formatProposal(proposal)}`,
+          lookAt: 'what becomes of the proposal that a slot had before?',
+        });
+      reports.set(proposal.slot, proposal);
+    }
+    return reports;
+  }
+
+  #recordAccepted(proposal: Proposal): void {
+    const key = keyOf(proposal);
+    if (this.#accepted.has(key)) return;
+    const { ballot, slot, value } = proposal;
+    const timed = { ballot, slot, value, atMs: this.#context.nowMs, ordinal: this.#accepted.size };
     for (const promise of this.#promises) this.#expectReported(promise, timed);
-    this.#accepted.push(timed);
+    this.#accepted.set(key, timed);
     ledgerOf(this.#context).recordAccept(this.#id, timed, timed.atMs);
   }
 
@@ -124,22 +165,24 @@ class AcceptorChecker {
       kind: 'safety',
       ruleId: 'report-invented',
       rule: 'A promise reports proposals as they were accepted (Paxos Made Simple §2.2)',
-      evidence: `${this.#id} reported ${formatProposal(proposal)}; no such accept has reached it`,
-      lookAt: 'does an accepted value keep the ballot that it came with?',
+      evidence: `${this.#id} reported ${formatProposal(proposal)}; no such accept has reached it, or only one that it had to refuse`,
+      lookAt: 'is a proposal stored only with an ok, and with the ballot that it came with?',
+      picture: this.#recentRequests(),
     });
   }
 
   /**
    * A promise must report each accepted proposal of a lower ballot. If the promise came first, the
-   * proposal had to be refused, so their order does not matter.
+   * proposal had to be refused, so their order does not matter. Any other proposal must be
+   * reported if its ok had left before the prepare arrived.
    */
-  #expectReported(promise: Timed<Prepare & Promised>, proposal: Timed<Proposal>): void {
+  #expectReported(promise: SentPromise, proposal: Accepted): void {
     const { slot, ballot } = proposal;
-    if (slot < promise.from || slot < this.#forgottenBelow || !isBelow(ballot, promise.ballot))
-      return;
-    const reported = promise.accepted.filter((other) => other.slot === slot);
-    if (reported.some((other) => !isBelow(other.ballot, ballot))) return;
-    const report = reported.map(formatProposal).join(', ') || 'nothing for that slot';
+    if (slot < promise.from || slot < this.#forgottenBelow) return;
+    if (proposal.ordinal >= promise.acceptedCount && !isBelow(ballot, promise.ballot)) return;
+    const reported = promise.reports.get(slot);
+    if (reported !== undefined && !isBelow(reported.ballot, ballot)) return;
+    const report = reported ? formatProposal(reported) : 'nothing for that slot';
     const evidence = `${this.#id} accepted ${formatProposal(proposal)} at ${formatSeconds(proposal.atMs)}; its promise of ${formatBallot(promise.ballot)} from slot ${promise.from} on, at ${formatSeconds(promise.atMs)}, reports ${report}`;
     this.#failIfCrashedSince(Math.min(promise.atMs, proposal.atMs), evidence);
     this.#context.fail({

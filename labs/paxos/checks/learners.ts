@@ -5,7 +5,7 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
-import type { Outputs } from '../contract.ts';
+import type { Outputs, Slot } from '../contract.ts';
 import { formatValue } from '../feedback/format.ts';
 import { ledgerOf } from './ledger.ts';
 import type { PaxosContract } from './types.ts';
@@ -14,7 +14,7 @@ import { concernsAcceptor } from './well-formed.ts';
 export function expectChosen(
   context: InvariantContext,
   node: NodeId,
-  { slot, value }: Outputs['apply'],
+  { slot, value }: { readonly slot: Slot; readonly value: unknown },
 ): void {
   const ledger = ledgerOf(context);
   const choice = ledger.chosen.get(slot);
@@ -30,7 +30,7 @@ export function expectChosen(
     lookAt: `which replies or messages made ${node} believe that this value is chosen for this slot?`,
     picture: lastCalls(context, {
       title: `from and to ${node}`,
-      pick: ({ from, to }) => from === node || to === node,
+      pick: ({ from, to, method }) => (from === node || to === node) && method !== 'forget',
       rowsMax: 3,
     }),
   });

@@ -5,7 +5,11 @@
 import type { Cluster, NodeId } from 'faultlab';
 import {
   acceptorsIn,
+  type Ballot,
   isBelow,
+  NO_BALLOT,
+  type Prepare,
+  type Promised,
   type Proposal,
   replicasIn,
   type Slot,
@@ -18,28 +22,50 @@ export interface Choice extends Proposal {
   readonly atMs: number;
 }
 
+/** A promise that has reached its proposer. */
+export type ReceivedPromise = Prepare & Promised & { readonly acceptor: NodeId };
+
 export const keyOf = ({ slot, ballot }: Proposal) => `${slot} ${formatBallot(ballot)}`;
 
 class Ledger {
   readonly acceptors: readonly NodeId[];
+  readonly proposers: readonly NodeId[];
   readonly replicas: readonly NodeId[];
   readonly majority: number;
   /** For each slot, the choice with the lowest ballot. */
   readonly chosen = new Map<Slot, Choice>();
   /** All values that the grader has proposed. */
   readonly proposedValues = new Set<Value>();
+  /** The highest ballot that has reached an acceptor. */
+  highestBallot = NO_BALLOT;
+  /** How many values the grader has drawn. */
+  valueCount = 0;
+  /** The highest slot for which a replica has proposed a command. */
+  lastCommandSlot: Slot = -1;
   /** What each replica has applied since it booted. */
   readonly logs = new Map<NodeId, Value[]>();
   /** The largest number of slots that each replica has applied in any incarnation. */
   readonly maxApplied = new Map<NodeId, number>();
   /** Acceptors were told to forget the slots below this one. */
   forgottenBelow: Slot = 0;
+  readonly #promises = new Map<string, ReceivedPromise[]>();
   readonly #votes = new Map<string, { proposal: Proposal; by: Set<NodeId> }>();
 
   constructor(nodes: readonly NodeId[]) {
     this.acceptors = acceptorsIn(nodes);
+    this.proposers = nodes.filter((node) => node.startsWith('p'));
     this.replicas = replicasIn(nodes);
     this.majority = Math.floor(this.acceptors.length / 2) + 1;
+  }
+
+  recordPromise(promise: ReceivedPromise): void {
+    const promises = this.promisesFor(promise.ballot);
+    promises.push(promise);
+    this.#promises.set(formatBallot(promise.ballot), promises);
+  }
+
+  promisesFor(ballot: Ballot): ReceivedPromise[] {
+    return this.#promises.get(formatBallot(ballot)) ?? [];
   }
 
   recordAccept(acceptor: NodeId, proposal: Proposal, atMs: number): void {
@@ -53,7 +79,7 @@ class Ledger {
   }
 
   /** `a1 in ballot 2.p1; a4 in ballot 3.p2`: who has accepted this value. */
-  describeAcceptances(slot: Slot, value: Value): string {
+  describeAcceptances(slot: Slot, value: unknown): string {
     const votes = [...this.#votes.values()].filter(
       ({ proposal }) => proposal.slot === slot && proposal.value === value,
     );

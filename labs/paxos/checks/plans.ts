@@ -11,11 +11,13 @@ import {
 } from 'faultlab';
 import { cutBetween, healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { replicasIn } from '../contract.ts';
+import { propose } from './commands.ts';
+import { decide } from './decisions.ts';
+import { leaders, runningReplicas } from './leaders.ts';
+import { ledgerOf } from './ledger.ts';
 import { read } from './reads.ts';
 import { RANDOM } from './seeds.ts';
 import type { PaxosCluster } from './types.ts';
-import { decide, leaders, propose } from './workload.ts';
 
 /** A fault that lasts `forMs`. With `isAimed` it hits the leader, if there is one; else `node`. */
 interface TimedFault {
@@ -62,13 +64,13 @@ const actions = {
   },
   blackout: (cluster) => powerFailure(cluster),
   decide(cluster) {
-    for (const node of cluster.nodes) if (node.startsWith('p')) decide(cluster, node);
+    for (const node of ledgerOf(cluster).proposers) decide(cluster, node);
   },
   propose(cluster) {
     for (const node of leaders(cluster)) propose(cluster, node);
   },
   read(cluster) {
-    for (const node of replicasIn(cluster.nodes)) read(cluster, node);
+    for (const node of runningReplicas(cluster)) read(cluster, node);
   },
 } satisfies Actions;
 

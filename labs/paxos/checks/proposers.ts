@@ -6,16 +6,9 @@
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { callsOf, lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import {
-  type Ballot,
-  isBelow,
-  NO_BALLOT,
-  type Prepare,
-  type Promised,
-  type Proposal,
-  type Value,
-} from '../contract.ts';
+import { type Ballot, isBelow, NO_BALLOT, type Proposal, type Value } from '../contract.ts';
 import { formatBallot, formatProposal, formatValue } from '../feedback/format.ts';
+import { takeoverSteps } from '../feedback/takeover.ts';
 import { keyOf, ledgerOf } from './ledger.ts';
 import type { PaxosContract } from './types.ts';
 import { concernsAcceptor } from './well-formed.ts';
@@ -53,15 +46,21 @@ function describeForget(context: InvariantContext, slot: number): string {
   return call === undefined ? '' : ` by ${call.from} at ${formatSeconds(call.atMs)}`;
 }
 
-function expectSafe(
-  proposal: Proposal,
-  reports: readonly Report[],
-  context: InvariantContext,
-): void {
+const reportsFor = ({ ballot, slot }: Proposal, context: InvariantContext): Report[] =>
+  ledgerOf(context)
+    .promisesFor(ballot)
+    .filter(({ from }) => from <= slot)
+    .map(({ acceptor, accepted }) => ({
+      acceptor,
+      proposal: accepted.find((report) => report.slot === slot),
+    }));
+
+function expectSafe(proposal: Proposal, context: InvariantContext): void {
   const { ballot, slot, value } = proposal;
   const { majority, acceptors, replicas, chosen, proposedValues } = ledgerOf(context);
   const choice = chosen.get(slot);
   if (choice?.value === value) return;
+  const reports = reportsFor(proposal, context);
   const summary = `${ballot.node} proposed ${formatProposal(proposal)} at ${formatSeconds(context.nowMs)}`;
   if (sendersOf(reports).length < majority) {
     context.fail({
@@ -85,6 +84,7 @@ function expectSafe(
       rule: 'A proposal has the value of the highest proposal that a majority reports (Paxos Made Simple §2.2, P2c)',
       evidence: `${summary}; the promises had reported: ${[...new Set(reports.map(formatReport))].join(', ')}`,
       lookAt: 'which of the reported values may be chosen already?',
+      picture: replicas.length > 0 ? takeoverSteps(context, ballot, slot) : [],
     });
   }
   if (choice !== undefined && isBelow(choice.ballot, ballot)) {
@@ -98,6 +98,7 @@ function expectSafe(
         applied > slot
           ? `${ballot.node} has this slot: did it look at its log again after phase 1?`
           : `${ballot.node} has lost this slot in a crash: who took it for durable there, and is it in each save, and read again?`,
+      picture: takeoverSteps(context, ballot, slot),
     });
   }
   if (value === null ? replicas.length > 0 : proposedValues.has(value)) return;
@@ -111,24 +112,12 @@ function expectSafe(
 }
 
 export function proposerInvariant(): Invariant<PaxosContract> {
-  /** The promises that proposers have received, keyed by ballot. */
-  const promises = new Map<string, (Prepare & Promised & { acceptor: NodeId })[]>();
   const proposals = new Map<string, { value: Value; atMs: number }>();
-  const reportsFor = ({ ballot, slot }: Proposal): Report[] =>
-    (promises.get(formatBallot(ballot)) ?? [])
-      .filter(({ from }) => from <= slot)
-      .map(({ acceptor, accepted }) => ({
-        acceptor,
-        proposal: accepted.find((report) => report.slot === slot),
-      }));
   return {
     name: 'proposals are justified',
-    onDeliver(m) {
+    onDeliver(m, context) {
       if (m.kind !== 'reply' || m.method !== 'prepare' || !concernsAcceptor(m)) return;
-      const [reply, args] = [m.body, m.args];
-      const key = formatBallot(args.ballot);
-      if (reply.ok)
-        promises.set(key, [...(promises.get(key) ?? []), { ...reply, ...args, acceptor: m.from }]);
+      if (m.body.ok) ledgerOf(context).recordPromise({ ...m.body, ...m.args, acceptor: m.from });
     },
     onSend(m, context) {
       if (m.kind !== 'request' || m.method === 'forget' || m.from === 't1' || !concernsAcceptor(m))
@@ -148,7 +137,10 @@ export function proposerInvariant(): Invariant<PaxosContract> {
       const earlier = proposals.get(keyOf(proposal));
       if (earlier === undefined) {
         proposals.set(keyOf(proposal), { value: proposal.value, atMs: context.nowMs });
-        expectSafe(proposal, reportsFor(proposal), context);
+        const ledger = ledgerOf(context);
+        if (proposal.value !== null)
+          ledger.lastCommandSlot = Math.max(ledger.lastCommandSlot, proposal.slot);
+        expectSafe(proposal, context);
       } else if (earlier.value !== proposal.value) {
         context.fail({
           kind: 'safety',

@@ -1,15 +1,15 @@
 /** Formats ballots, values and messages for evidence, stories and replays. */
 
 import type { MessageFormattersOf, OutputFormattersOf } from 'faultlab';
-import type { PaxosContract } from '../checks/types.ts';
-import type { Ballot, Prepare, Promised, Proposal, Refusal, Value } from '../contract.ts';
+import type { AcceptorRequest, PaxosContract } from '../checks/types.ts';
+import type { Ballot, Prepare, Promised, Proposal, Refusal } from '../contract.ts';
 
 /** `3.p7`: round 3 of p7. */
 export const formatBallot = ({ round, node }: Ballot) => `${round}.${node}`;
 
 /** Shows only the first word of a command; the rest is padding. */
-export const formatValue = (value: Value) =>
-  value === null ? 'no-op' : String(value).replace(/ .*/, '');
+export const formatValue = (value: unknown) =>
+  value === null ? 'no-op' : String(value).replace(/\s.*/s, '') || '""';
 
 /** `lomi1 for slot 0 in ballot 3.p7` */
 export const formatProposal = ({ ballot, slot, value }: Proposal) =>
@@ -24,6 +24,12 @@ function formatReply(reply: Refusal | ({ ok: true } & Partial<Promised>)): strin
 }
 
 const formatPrepare = ({ ballot, from }: Prepare) => `${formatBallot(ballot)} from #${from}`;
+
+/** `accept 3.p7 #0 lomi1` */
+export function formatRequest([method, args]: AcceptorRequest): string {
+  if (method === 'forget') return `forget below #${args.below}`;
+  return `${method} ${method === 'accept' ? formatAccept(args) : formatPrepare(args)}`;
+}
 
 export const messageFormatters: MessageFormattersOf<PaxosContract> = {
   prepare: (m) => (m.kind === 'reply' ? formatReply(m.body) : formatPrepare(m.body)),

@@ -3,19 +3,12 @@
  */
 
 import { planned, type Scenario, type StepOf } from 'faultlab';
+import { ONE_ACCEPTOR } from '../checks/envelope.ts';
 import { SCRIPTED } from '../checks/seeds.ts';
+import { acceptorSwarm } from '../checks/swarms.ts';
+import { accept, ballot, prepare, send, sendAndWait } from '../checks/tester.ts';
 import type { AcceptorRequest, PaxosCluster, PaxosContract } from '../checks/types.ts';
-import {
-  accept,
-  BOOT_MS,
-  ballot,
-  newValue,
-  prepare,
-  send,
-  sendAndWait,
-} from '../checks/workload.ts';
-
-const ONE_ACCEPTOR = { a: 1, t: 1 };
+import { BOOT_MS, newValue } from '../checks/workload.ts';
 
 /** Crashes the acceptor as its first reply leaves, and drops all its unsynced writes. */
 function crashAtReply(cluster: PaxosCluster, ...requests: readonly AcceptorRequest[]): void {
@@ -40,7 +33,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
   {
     id: 'A1',
     title: 'an acceptor promises a ballot, and then refuses the lower ones only',
-    points: 4,
+    points: 3,
     nodes: ONE_ACCEPTOR,
     seeds: SCRIPTED,
     lookAt: 'how are two ballots compared?',
@@ -62,13 +55,17 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
         accept(ballot(round - 1, 'p9'), 0, newValue(cluster)),
         accept(promised, 0, newValue(cluster)),
         prepare(ballot(round, 'p7'), 1),
+        accept(promised, 1, newValue(cluster)),
       );
+      // These rounds are in another order as text, and as 32-bit integers.
+      for (const next of [99, 100, 2 ** 31, 2 ** 32 + 1])
+        sendAndWait(cluster, a1, prepare(ballot(next)), prepare(ballot(next - 1)));
     },
   },
   {
     id: 'A2',
     title: 'a promise reports the highest proposal accepted in each slot',
-    points: 4,
+    points: 3,
     nodes: ONE_ACCEPTOR,
     seeds: SCRIPTED,
     lookAt: 'what does a promise tell its proposer?',
@@ -84,13 +81,17 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
           ...slots.map((slot) => accept(next, slot, slot === 5 ? null : newValue(cluster))),
         );
       }
-      sendAndWait(cluster, a1, prepare(ballot(round + 3), 2));
+      const [next, last] = [ballot(round + 3), ballot(round + 4)];
+      sendAndWait(cluster, a1, prepare(next, 2));
+      // One value comes in two ballots, and each ballot asks again after it has proposed.
+      for (const used of [next, last])
+        sendAndWait(cluster, a1, accept(used, 10, ''), prepare(used, 3), prepare(used));
     },
   },
   {
     id: 'A3',
     title: 'to accept a ballot is to promise it, even without its prepare',
-    points: 4,
+    points: 3,
     nodes: ONE_ACCEPTOR,
     seeds: SCRIPTED,
     lookAt: 'may a lower proposal replace a higher one?',
@@ -131,6 +132,13 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
         );
         sendAndWait(cluster, a1, prepare(ballot(next + 1)));
       }
+      // Only an accept raises the promise: first for an empty slot, and then for the same value.
+      const value = newValue(cluster);
+      for (const next of [round + 10, round + 12]) {
+        crashAtReply(cluster, accept(ballot(next), 0, value));
+        sendAndWait(cluster, a1, prepare(ballot(next - 1)));
+      }
+      sendAndWait(cluster, a1, prepare(ballot(round + 13)));
     },
   },
   {
@@ -158,5 +166,13 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
       cluster.run(3000);
       sendAndWait(cluster, cluster.ids.a1, prepare(ballot(100)));
     },
+  },
+  {
+    id: 'A6',
+    title: 'an acceptor keeps its word through any mix of requests and crashes',
+    points: 3,
+    seeds: { test: 60, grade: 200 },
+    lookAt: 'which earlier reply does the last one contradict?',
+    ...acceptorSwarm({ forgets: false }),
   },
 ];

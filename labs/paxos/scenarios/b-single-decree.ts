@@ -1,36 +1,60 @@
 /** Part B. Proposers decide slot 0, and `checks/proposers.ts` checks each of their proposals. */
 
-import type { NodeId, Scenario } from 'faultlab';
-import { crashAll, powerFailure } from '../../kit/faults.ts';
-import { without } from '../../kit/nodes.ts';
+import type { Scenario } from 'faultlab';
+import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
+import {
+  crashAtEachProposal,
+  OUTAGE_MS,
+  outbidEachBallot,
+  slowDownMessages,
+  withholdMajority,
+} from '../checks/adversaries.ts';
+import { decide, expectDecided } from '../checks/decisions.ts';
+import { DISK_BYTES_MAX } from '../checks/disks.ts';
+import { MOST_PROPOSERS, PROPOSER_SIZES } from '../checks/envelope.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
 import { SCRIPTED } from '../checks/seeds.ts';
-import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
-import {
-  accept,
-  ballot,
-  decide,
-  expectDecided,
-  newValue,
-  PROGRESS_TIMEOUT_MS,
-  prepare,
-  sendAndWait,
-} from '../checks/workload.ts';
+import { proposerSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
+import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
+import type { PaxosContract } from '../checks/types.ts';
+import { caseOfSeed, newValue, PROGRESS_TIMEOUT_MS } from '../checks/workload.ts';
+import { formatBallot } from '../feedback/format.ts';
 
-const awaitAccept = (cluster: PaxosCluster) =>
-  cluster.runUntil(() => cluster.count('requests', 'accept') > 0, PROGRESS_TIMEOUT_MS);
+/** The ballots of an older and a newer proposal. Neither rounds, names nor text order both pairs. */
+const BALLOT_PAIRS = [
+  [ballot(2, 't0'), ballot(2, 't1')],
+  [ballot(9, 't1'), ballot(10, 't0')],
+] as const;
+
+/** The positions of the reply with the newer proposal among three: in the middle, first and last. */
+const REPLY_POSITIONS = [1, 0, 2] as const;
+
+export const randomDecisions: Scenario<PaxosContract> = {
+  id: 'B8',
+  title: 'through loss, late messages and crashes, all learn one value',
+  points: 2,
+  nodes: { a: 5, p: 3 },
+  ...randomPlan({ durationMs: 2000, operations: ['decide'] }),
+  lookAt: 'to which ballot does a late reply belong?',
+  run(cluster) {
+    const { p1, p2, p3 } = cluster.ids;
+    recover(cluster);
+    expectDecided(cluster, p1, p2, p3);
+  },
+};
 
 export const singleDecree: readonly Scenario<PaxosContract>[] = [
   {
     id: 'B1',
     title: 'a proposer gets a value chosen, and a later one learns the same',
-    points: 4,
+    points: 3,
     nodes: { a: 3, p: 2 },
     seeds: SCRIPTED,
     lookAt: 'what are the two phases, and when is each over?',
     run(cluster) {
       const { p1, p2 } = cluster.ids;
+      decide(cluster, p1, caseOfSeed(cluster, [undefined, 0, DISK_BYTES_MAX]));
       expectDecided(cluster, p1);
       expectDecided(cluster, p2);
     },
@@ -40,44 +64,34 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     title: 'half of the acceptors decide nothing; one more is enough',
     points: 3,
     nodes: { a: 4, p: 1 },
-    seeds: SCRIPTED,
+    sizes: [4, 5, 2, 1].map((a) => ({ a, p: 1 })),
+    seeds: { test: 4, grade: 16 },
     lookAt: 'for how many replies does a phase wait, and who is asked again?',
     run(cluster) {
-      const [restarted, crashed] = cluster.draw.shuffle(ledgerOf(cluster).acceptors) as [
-        NodeId,
-        NodeId,
-      ];
-      crashAll(cluster, [restarted, crashed]);
-      decide(cluster, cluster.ids.p1);
-      cluster.run(2500);
-      cluster.restart(restarted);
+      withholdMajority(cluster, cluster.ids.p1);
       expectDecided(cluster, cluster.ids.p1);
     },
   },
   {
     id: 'B3',
     title: 'a proposer takes the value of the highest ballot, not the most frequent',
-    points: 4,
+    points: 3,
     nodes: { a: 5, p: 1, t: 1 },
-    seeds: SCRIPTED,
+    seeds: { test: 6, grade: 18 },
     lookAt: 'which of the reported values may be chosen already?',
     run(cluster) {
-      const [first, second, third, ...crashed] = cluster.draw.shuffle(
-        ledgerOf(cluster).acceptors,
-      ) as [NodeId, NodeId, NodeId];
+      const { p1, a1, a2, a3, a4, a5 } = cluster.ids;
+      const [low, high] = caseOfSeed(cluster, BALLOT_PAIRS);
       const [older, newer] = [newValue(cluster), newValue(cluster)];
-      // The rounds are equal, so the node names order the two ballots.
-      for (const node of [first, second])
-        sendAndWait(cluster, node, accept(ballot(2, 't0'), 0, older));
-      for (const node of [third, ...crashed])
-        sendAndWait(cluster, node, accept(ballot(2), 0, newer));
+      for (const node of [a1, a2]) sendAndWait(cluster, node, accept(low, 0, older));
+      for (const node of [a3, a4, a5]) sendAndWait(cluster, node, accept(high, 0, newer));
       cluster.note(
-        `${first},${second} have accepted ${older} in ballot 2.t0, the others ${newer} in 2.t1`,
+        `${a1},${a2} have accepted ${older} in ballot ${formatBallot(low)}, the others ${newer} in ${formatBallot(high)}`,
       );
-      crashAll(cluster, crashed);
-      // The reply with the highest ballot arrives neither first nor last.
-      cluster.filter(({ from }) => 1 + 12 * Math.max(0, [first, third, second].indexOf(from)));
-      expectDecided(cluster, cluster.ids.p1);
+      crashAll(cluster, [a4, a5]);
+      const order = [a1, a2].toSpliced(caseOfSeed(cluster, REPLY_POSITIONS), 0, a3);
+      cluster.filter(({ from }) => 1 + 12 * Math.max(0, order.indexOf(from)));
+      expectDecided(cluster, p1);
     },
   },
   {
@@ -89,17 +103,22 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     lookAt: 'what does a refusal tell about the next round to try?',
     run(cluster) {
       const { p1, a1, a2, a3 } = cluster.ids;
+      const earlier = ballot(cluster.draw.int(1000, 9000));
+      for (const node of [a1, a2, a3]) sendAndWait(cluster, node, prepare(earlier));
+      cluster.note(`all acceptors have promised round ${earlier.round}`);
       cluster.filter(({ from, to, method }) =>
         from === p1 && to !== a1 && method === 'accept' ? 'drop' : undefined,
       );
       decide(cluster, p1);
-      awaitAccept(cluster);
+      cluster.runUntil(() => cluster.count('requests', 'accept') > 0, PROGRESS_TIMEOUT_MS);
       const [high, value] = [ballot(cluster.draw.int(50_000, 90_000)), newValue(cluster)];
       for (const node of [a2, a3])
         sendAndWait(cluster, node, prepare(high), accept(high, 0, value));
       cluster.note(
         `the accept of ${p1} reached only ${a1}; ${a2},${a3} chose ${value} in round ${high.round}`,
       );
+      // With one ok and one refusal, there is no majority of either.
+      if (caseOfSeed(cluster, [false, true])) cluster.crash(a3);
       cluster.filter(undefined);
       expectDecided(cluster, p1);
     },
@@ -108,34 +127,26 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     id: 'B5',
     title: 'a proposer that restarts uses no ballot again',
     points: 3,
-    nodes: { a: 3, p: 1 },
+    nodes: { a: 3, p: 1, t: 1 },
     seeds: SCRIPTED,
     lookAt: 'what must a proposer remember?',
     run(cluster) {
-      const { p1, a1 } = cluster.ids;
-      cluster.disk(p1, { fsyncMs: 30 });
-      cluster.onCrash(p1, 'lose');
-      cluster.filter(({ to, method }) => (to !== a1 && method === 'accept' ? 'drop' : undefined));
-      decide(cluster, p1);
-      awaitAccept(cluster);
-      crashAll(cluster, [p1, a1]);
-      cluster.filter(undefined);
-      cluster.restart(p1);
-      expectDecided(cluster, p1);
+      crashAtEachProposal(cluster, cluster.ids.p1);
+      expectDecided(cluster, cluster.ids.p1);
     },
   },
   {
     id: 'B6',
     title: 'five proposers that begin together all decide',
-    points: 3,
-    nodes: { a: 3, p: 5 },
+    points: 2,
+    nodes: MOST_PROPOSERS,
     seeds: SCRIPTED,
     lookAt: 'if all try again at once, who ever gets through phase 2? (§2.4)',
     run(cluster) {
       cluster.filter(({ kind, method }) => (kind === 'request' && method === 'accept' ? 30 : 5));
       cluster.note('an accept takes 30 ms, and every other message 5 ms');
       for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
-      expectDecided(cluster, ...without(cluster.nodes, ...ledgerOf(cluster).acceptors));
+      expectDecided(cluster, ...ledgerOf(cluster).proposers);
     },
   },
   {
@@ -157,17 +168,42 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
       expectDecided(cluster, p1, p2);
     },
   },
+  randomDecisions,
   {
-    id: 'B8',
-    title: 'through loss, late messages and crashes, all learn one value',
-    points: 3,
-    nodes: { a: 5, p: 3 },
-    ...randomPlan({ durationMs: 2000, operations: ['decide'] }),
-    lookAt: 'to which ballot does a late reply belong?',
+    id: 'B9',
+    title: 'a proposer counts an ok only for the ballot and the phase that asked for it',
+    points: 2,
+    nodes: { a: 3, p: 1, t: 1 },
+    seeds: { test: 6, grade: 18 },
+    lookAt: 'which counts outlive an attempt?',
     run(cluster) {
-      const { p1, p2, p3 } = cluster.ids;
-      recover(cluster);
-      expectDecided(cluster, p1, p2, p3);
+      outbidEachBallot(cluster, cluster.ids.p1);
+      expectDecided(cluster, cluster.ids.p1);
     },
+  },
+  {
+    id: 'B10',
+    title: 'after a minute without acceptors a proposer decides, with replies of almost 100 ms',
+    points: 1,
+    nodes: { a: 3, p: 1 },
+    seeds: { test: 6, grade: 18 },
+    lookAt: 'how often does a proposer try, and how long can its waits grow?',
+    run(cluster) {
+      const { p1, a1, a2 } = cluster.ids;
+      crashAll(cluster, ledgerOf(cluster).acceptors);
+      decide(cluster, p1);
+      cluster.run(OUTAGE_MS * cluster.draw.real(1, 1.2));
+      slowDownMessages(cluster);
+      restartAll(cluster, [a1, a2]);
+      expectDecided(cluster, p1);
+    },
+  },
+  {
+    id: 'B11',
+    title: 'in any cluster and under any mix of faults, connected proposers decide one value',
+    points: 1,
+    seeds: { test: 100, grade: 300 },
+    lookAt: 'which of the faults in the story does your proposer not expect?',
+    ...proposerSwarm(SHORT_FAULTS, PROPOSER_SIZES),
   },
 ];

@@ -1,31 +1,84 @@
 /** Part C. Replicas fill a log of slots, under one leader at a time. */
 
-import type { Scenario } from 'faultlab';
+import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { crashAtEachProposal } from '../checks/adversaries.ts';
+import { BURST_MS } from '../checks/clauses.ts';
+import {
+  BURST_SIZE,
+  commit,
+  expectApplied,
+  expectCaughtUp,
+  expectCommandsApplied,
+  propose,
+  proposeBurst,
+  stableLeader,
+} from '../checks/commands.ts';
+import { DISK_BYTES_MAX } from '../checks/disks.ts';
+import { LATEST_MESSAGE_MS } from '../checks/envelope.ts';
+import { elect, expectOneLeader, leaders } from '../checks/leaders.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
 import { SCRIPTED } from '../checks/seeds.ts';
-import type { PaxosContract } from '../checks/types.ts';
+import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
+import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
-  accept,
-  ballot,
-  commit,
-  describeReplicas,
+  drawValue,
   dropRequests,
-  elect,
-  expectApplied,
   newValue,
   PROGRESS_TIMEOUT_MS,
-  prepare,
-  propose,
-  sendAndWait,
-  stableLeader,
   stopDropping,
 } from '../checks/workload.ts';
 
-const BURST_SIZE = 20;
-const BURST_MS = 500;
+/** Commands that are easily taken for a no-op, for a repetition, or for something other than text. */
+const ODD_COMMANDS = ['', 'null', '0', 'twice', 'twice', '__proto__', '{"é":\n"😀"}'];
+
+/** Gives a leader two commands, and drops the accepts of the first for a time. Returns the second. */
+function leaveGap(cluster: PaxosCluster, leader: NodeId, forMs: number): string {
+  const slow = drawValue(cluster);
+  cluster.filter((m) => (m.method === 'accept' && m.args?.value === slow ? 'drop' : undefined));
+  cluster.note(`for ${forMs} ms, each accept of ${slow} is lost`);
+  propose(cluster, leader, slow);
+  const quick = propose(cluster, leader);
+  cluster.run(forMs);
+  cluster.filter(undefined);
+  return quick;
+}
+
+/** A new leader has an open slot when copies of its predecessor's last messages arrive. */
+function hearLateFromOldLeader(cluster: PaxosCluster): void {
+  const old = stableLeader(cluster);
+  const lost = drawValue(cluster);
+  cluster.filter((m) => {
+    if (m.from === old && m.to.startsWith('r')) return { duplicateAfterMs: LATEST_MESSAGE_MS };
+    return m.method === 'accept' && m.args?.value === lost ? 'drop' : undefined;
+  });
+  cluster.note(
+    `messages of ${old} to replicas arrive again after ${LATEST_MESSAGE_MS} ms; each accept of ${lost} is lost`,
+  );
+  cluster.run(300);
+  cluster.crash(old);
+  propose(cluster, elect(cluster), lost);
+  cluster.run(LATEST_MESSAGE_MS + 2000);
+  for (const node of leaders(cluster)) propose(cluster, node);
+  stopDropping(cluster);
+}
+
+export const randomLog: Scenario<PaxosContract> = {
+  id: 'C9',
+  title: 'through loss, crashes and several leaders, there is one log',
+  points: 2,
+  nodes: { a: 3, r: 3 },
+  ...randomPlan({ durationMs: 5000, operations: ['propose'] }),
+  lookAt: 'is what held before an await still true after it?',
+  run(cluster) {
+    recover(cluster);
+    commit(cluster);
+    powerFailure(cluster);
+    commit(cluster);
+  },
+};
 
 export const log: readonly Scenario<PaxosContract>[] = [
   {
@@ -38,37 +91,34 @@ export const log: readonly Scenario<PaxosContract>[] = [
     run(cluster) {
       const leader = stableLeader(cluster);
       for (let i = 0; i < 5; i++) expectApplied(cluster, propose(cluster, leader));
+      for (const follower of without(ledgerOf(cluster).replicas, leader))
+        propose(cluster, follower);
+      for (const command of [...ODD_COMMANDS, drawValue(cluster, DISK_BYTES_MAX)])
+        propose(cluster, leader, command);
+      expectCommandsApplied(cluster);
     },
   },
   {
     id: 'C2',
     title: 'a leader stays, and needs only phase 2, for many slots at once',
-    points: 4,
+    points: 3,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED,
     lookAt: 'what does one phase 1 cover?',
     run(cluster) {
       const leader = stableLeader(cluster);
+      const ledger = ledgerOf(cluster);
       cluster.network({ minMs: 20, typicalMs: 20, tailChance: 0 });
-      const before = cluster.count('requests', 'prepare');
-      const commands = Array.from({ length: BURST_SIZE }, () => propose(cluster, leader));
-      cluster.run(BURST_MS);
-      const applied = commands.filter((command) =>
-        ledgerOf(cluster).logOf(leader).includes(command),
-      );
-      cluster.run(3000);
-      const prepares = cluster.count('requests', 'prepare') - before;
-      cluster.expect(prepares === 0, {
-        ruleId: 'phase-one-again',
-        rule: 'Without faults and reads, no prepare follows those of the leader (Paxos Made Simple §3)',
-        evidence: `${leader} led and nothing failed, but prepare was sent ${prepares} times; ${describeReplicas(cluster)}`,
-        lookAt:
-          'for which slots does a promise hold, and how do the others know that their leader lives?',
+      let applied = 0;
+      expectOneLeader(cluster, 2 * PROGRESS_TIMEOUT_MS, () => {
+        const commands = proposeBurst(cluster, leader, BURST_SIZE);
+        cluster.run(BURST_MS);
+        applied = commands.filter((command) => ledger.logOf(leader).includes(command)).length;
       });
-      cluster.expect(applied.length === BURST_SIZE, {
+      cluster.expect(applied === BURST_SIZE, {
         ruleId: 'one-at-a-time',
         rule: `A leader applies ${BURST_SIZE} commands within ${BURST_MS} ms when a message takes 20 ms (handout, The contract)`,
-        evidence: `${leader} applied ${applied.length} of them in that time`,
+        evidence: `${leader} applied ${applied} of them in that time`,
         lookAt: 'does a slot have to wait for the one before it to be chosen? (§3)',
       });
     },
@@ -76,7 +126,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
   {
     id: 'C3',
     title: 'a new leader completes open slots, and fills the gaps between them',
-    points: 4,
+    points: 2,
     nodes: { a: 3, r: 2, t: 1 },
     seeds: SCRIPTED,
     lookAt: 'what does a new leader owe the slots before its first command?',
@@ -104,34 +154,32 @@ export const log: readonly Scenario<PaxosContract>[] = [
       cluster.note('earlier leaders have left proposals in slots 0, 2, 3 and 5');
       cluster.crash(a3);
       restartAll(cluster, replicas);
-      elect(cluster);
-      expectApplied(cluster, last);
+      expectCaughtUp(cluster);
       commit(cluster);
     },
   },
   {
     id: 'C4',
     title: 'a slot that is chosen early waits for the one before it',
-    points: 2,
+    points: 1,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED,
     lookAt: 'in which order are slots chosen?',
     run(cluster) {
       const leader = stableLeader(cluster);
-      const slow = newValue(cluster);
-      cluster.filter((m) => (m.method === 'accept' && m.args?.value === slow ? 'drop' : undefined));
-      cluster.note(`for 100 ms, each accept of ${slow} is lost`);
-      cluster.invoke(leader, 'propose', slow);
-      const quick = propose(cluster, leader);
-      cluster.run(100);
-      cluster.filter(undefined);
+      const quick = leaveGap(cluster, leader, 100);
       expectApplied(cluster, quick);
+      expectCommandsApplied(cluster);
+      // This gap lasts long enough to be passed on, saved and reported, and then the power fails.
+      leaveGap(cluster, elect(cluster), 2500);
+      powerFailure(cluster);
+      commit(cluster);
     },
   },
   {
     id: 'C5',
     title: 'any replica can take over, even the last one',
-    points: 3,
+    points: 2,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED,
     lookAt: 'whose majority does a leader need?',
@@ -146,6 +194,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
         );
         cluster.isolate(leader);
         cluster.crash(leader);
+        expectCaughtUp(cluster);
       }
       commit(cluster);
     },
@@ -153,7 +202,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
   {
     id: 'C6',
     title: 'a leader that is refused gives way, and its slot gets the chosen value',
-    points: 3,
+    points: 2,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED,
     lookAt: 'what does a refusal tell a leader?',
@@ -166,33 +215,34 @@ export const log: readonly Scenario<PaxosContract>[] = [
       crashAll(cluster, others);
       cluster.heal();
       commit(cluster);
+      // The next deposed leader has no command, and the other replicas stay.
+      restartAll(cluster, others);
+      const idle = stableLeader(cluster);
+      cluster.pause(idle);
+      cluster.isolate(idle);
+      commit(cluster);
+      cluster.heal();
+      cluster.resume(idle);
+      cluster.run(PROGRESS_TIMEOUT_MS);
+      expectOneLeader(cluster, 1000);
     },
   },
   {
     id: 'C7',
     title: 'a leader that restarts uses no ballot again',
-    points: 2,
-    nodes: { a: 3, r: 1 },
-    seeds: SCRIPTED,
+    points: 1,
+    nodes: { a: 3, r: 1, t: 1 },
+    seeds: { test: 4, grade: 16 },
     lookAt: 'what must a replica remember, even before part D?',
     run(cluster) {
-      const { r1, a1, a2, a3 } = cluster.ids;
-      cluster.disk(r1, { fsyncMs: 30 });
-      cluster.onCrash(r1, 'lose');
-      elect(cluster);
-      cluster.cut(r1, [a2, a3]);
-      propose(cluster, r1);
-      cluster.run(20);
-      crashAll(cluster, [r1, a1]);
-      cluster.heal();
-      cluster.restart(r1);
+      crashAtEachProposal(cluster, cluster.ids.r1);
       commit(cluster);
     },
   },
   {
     id: 'C8',
     title: 'a replica that leads again brings no old proposal into its new ballot',
-    points: 2,
+    points: 1,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED,
     lookAt: 'which ballot does a repeated accept carry?',
@@ -210,20 +260,10 @@ export const log: readonly Scenario<PaxosContract>[] = [
       cluster.run(3000);
       stopDropping(cluster);
       commit(cluster);
-    },
-  },
-  {
-    id: 'C9',
-    title: 'through loss, crashes and several leaders, there is one log',
-    points: 3,
-    nodes: { a: 3, r: 3 },
-    ...randomPlan({ durationMs: 5000, operations: ['propose'] }),
-    lookAt: 'is what held before an await still true after it?',
-    run(cluster) {
-      recover(cluster);
-      commit(cluster);
-      powerFailure(cluster);
+      restartAll(cluster, others);
+      hearLateFromOldLeader(cluster);
       commit(cluster);
     },
   },
+  randomLog,
 ];

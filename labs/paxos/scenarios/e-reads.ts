@@ -3,23 +3,46 @@
 import type { Scenario } from 'faultlab';
 import { crashAll, cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { slowDownMessages } from '../checks/adversaries.ts';
+import { commit, propose, proposeBurst, stableLeader } from '../checks/commands.ts';
+import { expectNoWrites } from '../checks/disks.ts';
+import { elect, leaders, leadershipOf, runningReplicas } from '../checks/leaders.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
-import { expectAnswer, read } from '../checks/reads.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
-import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
-  commit,
-  dropRequests,
-  elect,
-  PROGRESS_TIMEOUT_MS,
-  propose,
-  stableLeader,
-  stopDropping,
-} from '../checks/workload.ts';
+  readAcrossTwoLeaderships,
+  readDuringStuckTakeover,
+  stretchTimers,
+} from '../checks/read-races.ts';
+import {
+  expectAnswer,
+  expectLeaderAnswers,
+  expectNullFromFollower,
+  expectReadsAnswered,
+  read,
+} from '../checks/reads.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
+import { readSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
+import type { PaxosContract } from '../checks/types.ts';
+import { caseOfSeed, dropRequests, PROGRESS_TIMEOUT_MS, stopDropping } from '../checks/workload.ts';
 
-const fsyncsOf = (cluster: PaxosCluster) =>
-  cluster.nodes.reduce((sum, node) => sum + cluster.boundaryCount(node, 'fsync'), 0);
+/** Commands this far apart keep several slots open at all times, when messages are slow. */
+const COMMAND_GAP_MS = 25;
+
+export const randomReads: Scenario<PaxosContract> = {
+  id: 'E6',
+  title: 'through all faults, no read goes back',
+  points: 2,
+  nodes: { a: 3, r: 3 },
+  ...randomPlan({ durationMs: 5000, operations: ['propose', 'read'] }),
+  lookAt: 'what was confirmed after this read was called?',
+  run(cluster) {
+    recover(cluster);
+    commit(cluster);
+    powerFailure(cluster);
+    expectAnswer(cluster, read(cluster, stableLeader(cluster)), 'a number');
+  },
+};
 
 export const reads: readonly Scenario<PaxosContract>[] = [
   {
@@ -30,26 +53,36 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     seeds: SCRIPTED,
     lookAt: 'what does a leader have to find out for a read?',
     run(cluster) {
+      // While a replica is away, acceptors forget nothing.
+      if (caseOfSeed(cluster, [false, true])) cluster.absent(cluster.ids.r3);
       const leader = stableLeader(cluster);
       cluster.run(PROGRESS_TIMEOUT_MS);
-      const before = fsyncsOf(cluster);
-      for (let i = 0; i < 10; i++) expectAnswer(cluster, read(cluster, leader), 'a number');
-      const fsyncs = fsyncsOf(cluster) - before;
-      cluster.expect(fsyncs === 0, {
-        ruleId: 'read-writes',
-        rule: 'While a quiet cluster only answers reads, no node writes (handout, The contract)',
-        evidence: `during 10 reads of ${leader} there were ${fsyncs} fsyncs`,
-        lookAt:
-          'which request asks an acceptor about a ballot and changes nothing, and does yours save all the same?',
+      expectNoWrites(cluster, {
+        during: 'a pause in commands and reads',
+        work: () => cluster.run(PROGRESS_TIMEOUT_MS),
       });
+      expectNoWrites(cluster, {
+        during: `10 reads of ${leader}`,
+        work() {
+          for (let i = 0; i < 10; i++) expectAnswer(cluster, read(cluster, leader), 'a number');
+          cluster.run(100);
+        },
+      });
+      for (const follower of without(runningReplicas(cluster), leader))
+        expectNullFromFollower(cluster, follower);
     },
   },
   {
     id: 'E2',
     title: 'a leader that was replaced unawares gives no old answer',
-    points: 3,
+    points: 2,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    sizes: [
+      { a: 3, r: 3 },
+      { a: 4, r: 2 },
+      { a: 5, r: 2 },
+    ],
+    seeds: { test: 6, grade: 18 },
     lookAt: 'how does a leader know, without a clock, that it still leads?',
     run(cluster) {
       const leader = stableLeader(cluster);
@@ -57,8 +90,9 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       // The leader is paused, so that it sets no timer that the slow clock would stretch.
       cluster.pause(leader);
       cluster.clockRate(leader, 0.01);
-      // One acceptor stays connected to the old leader, and keeps accepting its ballot.
-      const minority = [leader, cluster.ids.a1];
+      // The successor gets a bare majority, and the other acceptors keep accepting the old ballot.
+      const { acceptors, majority } = ledgerOf(cluster);
+      const minority = [leader, ...acceptors.slice(majority)];
       cluster.partition(minority, without(cluster.nodes, ...minority));
       commit(cluster, without(ledgerOf(cluster).replicas, leader));
       cluster.clockRate(leader, 1);
@@ -74,19 +108,37 @@ export const reads: readonly Scenario<PaxosContract>[] = [
   {
     id: 'E3',
     title: 'a new leader answers only when it has what the old one had applied',
-    points: 3,
+    points: 2,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED,
     lookAt: 'which slots may be chosen although the new leader has not applied them?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      cutBetween(cluster, [leader], without(ledgerOf(cluster).replicas, leader));
-      propose(cluster, leader);
+      const first = stableLeader(cluster);
+      cutBetween(cluster, [first], without(ledgerOf(cluster).replicas, first));
+      const commands = proposeBurst(cluster, first, 3);
+      const slowest = commands[caseOfSeed(cluster, [0, 1, 2])];
       cluster.run(80);
-      cluster.crash(leader);
-      cluster.filter(({ method }) => (method === 'accept' ? 30 : 1));
-      cluster.note('from now on, an accept takes longer than a prepare');
-      expectAnswer(cluster, read(cluster, elect(cluster)), 'a number');
+      cluster.crash(first);
+      cluster.filter((m) => (m.method !== 'accept' ? 1 : m.args?.value === slowest ? 40 : 10));
+      cluster.note(
+        `from now on, an accept takes longer than a prepare, most of all that of ${slowest}`,
+      );
+      const second = elect(cluster);
+      expectAnswer(cluster, read(cluster, second), 'a number');
+
+      // The same replica is replaced, and becomes a new leader again.
+      const ballot = leadershipOf(cluster, second);
+      cluster.pause(second);
+      cluster.restart(first);
+      commit(cluster);
+      cluster.crash(first);
+      cluster.resume(second);
+      expectAnswer(cluster, read(cluster, second), 'anything');
+      cluster.runUntil(() => leadershipOf(cluster, second) !== ballot, PROGRESS_TIMEOUT_MS);
+      expectLeaderAnswers(cluster, elect(cluster));
+      cluster.heal();
+      cluster.restart(first);
+      readDuringStuckTakeover(cluster);
     },
   },
   {
@@ -94,13 +146,14 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     title: 'a read is not confirmed by replies that left before it',
     points: 2,
     nodes: { a: 3, r: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'may a read share a confirmation that is under way?',
+    seeds: { test: 4, grade: 16 },
+    lookAt: 'may a read share a confirmation that is under way, or trust one that is over?',
     run(cluster) {
       const leader = stableLeader(cluster);
       expectAnswer(cluster, read(cluster, leader), 'a number');
       // The leader's clock is slowed, so that none of its calls times out.
       cluster.clockRate(leader, 0.01);
+      if (caseOfSeed(cluster, [false, true])) stretchTimers(cluster, leader);
       const untilMs = cluster.nowMs + 50;
       cluster.filter(({ from, to }) => {
         if (from !== leader && to !== leader) return undefined;
@@ -126,7 +179,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       expectAnswer(cluster, read(cluster, leader), 'a number');
       dropRequests(cluster, leader, 'accept');
       // The leader opens more slots than its successor will fill.
-      for (let i = 0; i < 5; i++) propose(cluster, leader);
+      proposeBurst(cluster, leader, 5);
       const pending = read(cluster, leader);
       cluster.run(100);
       cluster.isolate(leader);
@@ -134,20 +187,50 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       cluster.heal();
       stopDropping(cluster);
       expectAnswer(cluster, pending, 'anything');
+      readAcrossTwoLeaderships(cluster);
+    },
+  },
+  randomReads,
+  {
+    id: 'E7',
+    title: 'reads end although messages are lost, an acceptor is down, and commands keep coming',
+    points: 1,
+    nodes: { a: 3, r: 2 },
+    seeds: SCRIPTED,
+    lookAt: 'what does a read wait for, and can that fail, or move away?',
+    run(cluster) {
+      const first = stableLeader(cluster);
+      cluster.crash(cluster.ids.a1);
+      cluster.cut(first, ledgerOf(cluster).acceptors);
+      for (let i = 0; i < 3; i++) {
+        read(cluster, first);
+        cluster.run(30);
+      }
+      cluster.heal();
+      expectReadsAnswered(cluster);
+      const leader = stableLeader(cluster);
+      slowDownMessages(cluster);
+      let isBusy = true;
+      const keepBusy = () => {
+        for (const node of leaders(cluster)) {
+          propose(cluster, node);
+          read(cluster, node);
+        }
+        if (isBusy) cluster.after(COMMAND_GAP_MS, keepBusy);
+      };
+      keepBusy();
+      cluster.run(1500);
+      expectLeaderAnswers(cluster, leader);
+      isBusy = false;
+      expectReadsAnswered(cluster);
     },
   },
   {
-    id: 'E6',
-    title: 'through all faults, no read goes back',
-    points: 2,
-    nodes: { a: 3, r: 3 },
-    ...randomPlan({ durationMs: 5000, operations: ['propose', 'read'] }),
-    lookAt: 'what was confirmed after this read was called?',
-    run(cluster) {
-      recover(cluster);
-      commit(cluster);
-      powerFailure(cluster);
-      expectAnswer(cluster, read(cluster, stableLeader(cluster)), 'a number');
-    },
+    id: 'E8',
+    title: 'in any cluster and under any mix of faults, reads are fresh, and end',
+    points: 1,
+    seeds: { test: 42, grade: 126 },
+    lookAt: 'what happened to the replica between the call of read and its answer?',
+    ...readSwarm(SHORT_FAULTS),
   },
 ];

@@ -1,8 +1,8 @@
 /**
  * An alternative solution, as unlike the others as the contract allows. The acceptor takes one
  * request at a time. No request is repeated: a timeout costs the ballot. Replicas pull from each
- * other, apply only what is on their disk, and all send `forget`. A new leader adds a no-op, and
- * reads share their round of messages.
+ * other, apply only what is on their disk, and all send `forget`. A new leader adds a no-op, which
+ * it repeats at each timeout, and reads share their round of messages.
  */
 import { type NodeContext, type NodeId, sleep } from 'faultlab/node';
 import {
@@ -205,11 +205,14 @@ export class Replica implements ReplicaLike {
   propose(value: Value): boolean {
     const leadership = this.#state;
     if (leadership.role !== 'leader') return false;
-    const slot = this.#next++;
-    void this.#phases
-      .accept({ ballot: leadership.ballot, slot, value })
-      .then((chosen) => (chosen ? this.#learn(slot, value) : this.#stepDown(leadership)));
+    void this.#choose(leadership, this.#next++, value);
     return true;
+  }
+
+  async #choose(leadership: ReplicaState, slot: Slot, value: Value): Promise<void> {
+    if (await this.#phases.accept({ ballot: leadership.ballot, slot, value }))
+      this.#learn(slot, value);
+    else this.#stepDown(leadership);
   }
 
   read(): Promise<number | null> {
@@ -245,6 +248,7 @@ export class Replica implements ReplicaLike {
     for (let failures = 0; ; failures++) {
       this.#heardLeader = false;
       await sleep(3 * PULL_MS + backOffMs(failures));
+      if (this.#state.role === 'leader') void this.#choose(this.#state, this.#inherited, null);
       if (this.#heardLeader || this.#state.role === 'leader') failures = 0;
       else await this.#campaign();
     }

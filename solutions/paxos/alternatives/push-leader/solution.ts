@@ -1,7 +1,7 @@
 /**
  * An alternative solution, written from the handout alone to check that the grader follows the
  * contract and not the reference. Requests are retried until answered, and the leader pushes its
- * log.
+ * log. It repeats the accept of its last slot, and falls silent while no majority answers that.
  */
 import { type NodeContext, type NodeId, sleep } from 'faultlab/node';
 import {
@@ -26,11 +26,14 @@ import {
 
 const CALL = { timeoutMs: 250 };
 const BEAT_MS = 100;
+/** A leader sends heartbeats for this long after a majority has last said ok to it. */
+const TRUST_MS = 1000;
 const ignore = () => undefined;
 
 export class Acceptor {
   constructor(node: Context, memory: Memory<{ promised: Ballot; accepted: Proposal[] }>) {
     const state = memory.found ?? { promised: NO_BALLOT, accepted: [] };
+    let floor = 0;
     node.serve('prepare', async ({ ballot, from }) => {
       if (isBelow(ballot, state.promised)) return { ok: false, promised: state.promised };
       const isNew = isBelow(state.promised, ballot);
@@ -41,12 +44,18 @@ export class Acceptor {
     });
     node.serve('accept', async (proposal) => {
       if (isBelow(proposal.ballot, state.promised)) return { ok: false, promised: state.promised };
+      const before = JSON.stringify(state);
       state.promised = proposal.ballot;
-      state.accepted = [...state.accepted.filter(({ slot }) => slot !== proposal.slot), proposal];
-      await memory.save(state);
+      if (proposal.slot >= floor)
+        state.accepted = [
+          ...state.accepted.filter(({ slot }) => slot !== proposal.slot),
+          proposal,
+        ].sort((a, b) => b.slot - a.slot);
+      await (JSON.stringify(state) === before ? memory.synced() : memory.save(state));
       return { ok: true };
     });
     node.serve('forget', ({ below }) => {
+      floor = Math.max(floor, below);
       if (state.accepted.every(({ slot }) => slot >= below)) return null;
       state.accepted = state.accepted.filter(({ slot }) => slot >= below);
       void memory.save(state);
@@ -133,6 +142,7 @@ export class Replica implements ReplicaLike {
   #ballot = NO_BALLOT;
   #highestBallot: Ballot;
   #next = 0;
+  #confirmedMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(node: NodeContext<Rpcs, Outputs>, memory: Memory<Saved>) {
@@ -203,7 +213,14 @@ export class Replica implements ReplicaLike {
     // Start after the log, not at `from`: acceptors may have forgotten slots learnt since then.
     for (this.#next = this.#log.length; this.#next <= last; this.#next++)
       void this.#choose(this.#next, reports.get(this.#next)?.value ?? null);
+    if (this.#next === 0) void this.#choose(this.#next++, null);
+    this.#confirmedMs = performance.now();
     this.#beat();
+    while (this.#hasRole('leader', ballot)) {
+      const value = this.#log.at(-1);
+      if (value !== undefined) await this.#choose(this.#log.length - 1, value);
+      await sleep(3 * BEAT_MS);
+    }
   }
 
   async #choose(slot: Slot, value: Value): Promise<void> {
@@ -211,8 +228,9 @@ export class Replica implements ReplicaLike {
     const result = await majority(this.#node.peers, (to) =>
       this.#node.call(to, 'accept', proposal, CALL),
     );
-    if (result.ok) this.#learn(slot, [value]);
-    else this.#follow(result.promised);
+    if (!result.ok) return this.#follow(result.promised);
+    this.#confirmedMs = performance.now();
+    this.#learn(slot, [value]);
   }
 
   #learn(from: Slot, values: readonly Value[]): void {
@@ -233,7 +251,7 @@ export class Replica implements ReplicaLike {
   }
 
   #beat(): void {
-    if (this.#role !== 'leader') return;
+    if (this.#role !== 'leader' || performance.now() > this.#confirmedMs + TRUST_MS) return;
     const node = this.#node;
     const others = replicasIn(node.peers);
     for (const other of others) {

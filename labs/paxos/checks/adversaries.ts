@@ -1,0 +1,161 @@
+/**
+ * Faults that follow a protocol step by step. Each applies to proposers and to replicas, as a
+ * submission need not share code between the two.
+ */
+
+import type { NodeId } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import type { Ballot } from '../contract.ts';
+import { formatBallot } from '../feedback/format.ts';
+import { propose } from './commands.ts';
+import { decide } from './decisions.ts';
+import { awaitLeader, leaders } from './leaders.ts';
+import { ledgerOf } from './ledger.ts';
+import { ballot, prepare, send, sendAndWait } from './tester.ts';
+import type { PaxosCluster } from './types.ts';
+import { concernsAcceptor } from './well-formed.ts';
+import { caseOfSeed, PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
+
+/** Long enough for any back-off without a limit, and any limit on retries, to show. */
+export const OUTAGE_MS = 60_000;
+/** With the disk's time, a request is then answered in just under the contract's 100 ms. */
+const SLOWEST_MESSAGE_MS = 45;
+
+export function slowDownMessages(cluster: PaxosCluster): void {
+  cluster.filter(() => SLOWEST_MESSAGE_MS);
+  cluster.note(`each message takes ${SLOWEST_MESSAGE_MS} ms`);
+}
+
+/** Gives a value to a proposer, or to a replica if it comes to lead. */
+function offerValue(cluster: PaxosCluster, node: NodeId): void {
+  if (!ledgerOf(cluster).replicas.includes(node)) decide(cluster, node);
+  else if (awaitLeader(cluster, [node])) propose(cluster, node);
+}
+
+/**
+ * Crashes a node in each of three lives, just as it proposes its value. In every other seed it has
+ * its rounds from the refusals of one acceptor, which names the same ballot in each life. In half
+ * of the seeds, a replica first has the time to save a command.
+ */
+export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
+  const { a1 } = cluster.ids;
+  const promisedRound = caseOfSeed(cluster, [0, cluster.draw.int(20, 40)]);
+  const savesFirst = caseOfSeed(cluster, [false, false, true, true]);
+  let isDoomed = false;
+  let hasProposed = false;
+  cluster.absent(node);
+  if (promisedRound > 0) {
+    for (const acceptor of ledgerOf(cluster).acceptors)
+      sendAndWait(cluster, acceptor, prepare(ballot(promisedRound)));
+    cluster.note(`all have promised round ${promisedRound}; ${a1} hears of no higher one`);
+  }
+  cluster.disk(node, { fsyncMs: 30 });
+  cluster.onCrash(node, 'lose');
+  cluster.note(`the last accept in each life of ${node} is lost`);
+  cluster.filter((m) => {
+    if (m.method === 'forget' || !concernsAcceptor(m)) return undefined;
+    if (isDoomed && m.method === 'accept' && m.args.value !== null) {
+      hasProposed = true;
+      return 'drop';
+    }
+    if (promisedRound === 0) return undefined;
+    const isLost =
+      m.kind === 'request'
+        ? m.to === a1 && m.args.ballot.round > promisedRound
+        : m.from !== a1 && !m.body.ok;
+    return isLost ? 'drop' : undefined;
+  });
+  for (let life = 0; life < 3; life++) {
+    [isDoomed, hasProposed] = [false, false];
+    cluster.restart(node);
+    if (savesFirst && ledgerOf(cluster).replicas.includes(node)) {
+      offerValue(cluster, node);
+      cluster.run(300);
+    }
+    isDoomed = true;
+    offerValue(cluster, node);
+    cluster.runUntil(() => hasProposed, PROGRESS_TIMEOUT_MS);
+    cluster.crash(node);
+  }
+  stopDropping(cluster);
+  cluster.restart(node);
+}
+
+/**
+ * Leaves a node one acceptor short of a majority, first in phase 1 and then in phase 2, for long
+ * enough to repeat its requests. Those that arrive do so twice. In the end, a bare majority is up.
+ */
+export function withholdMajority(cluster: PaxosCluster, node: NodeId): void {
+  const { acceptors, majority } = ledgerOf(cluster);
+  const [decisive, ...crashed] = cluster.draw.shuffle(acceptors).slice(majority - 1);
+  for (const acceptor of crashed) cluster.crash(acceptor);
+  for (const withheld of ['prepare', 'accept']) {
+    cluster.note(`each ${withheld} to ${decisive} is lost, and the others arrive twice`);
+    cluster.filter(({ to, method }) => {
+      if (method !== withheld) return undefined;
+      return to === decisive ? 'drop' : 'duplicate';
+    });
+    const endMs = cluster.nowMs + PROGRESS_TIMEOUT_MS;
+    offerValue(cluster, node);
+    cluster.run(Math.max(0, endMs - cluster.nowMs));
+  }
+  stopDropping(cluster);
+}
+
+const OUTBID_BALLOTS = 18;
+const OUTBID_MS_MAX = 20_000;
+/** Each message takes this long, so that the tester and the late replies come first. */
+const OUTBID_MESSAGE_MS = 20;
+
+/**
+ * Outbids one ballot of a node after the other: three in phase 1, then three in phase 2, and so on.
+ * Each gets the ok of a single acceptor, another one each time. Every third ok is held back until
+ * the next ballot is in the same phase. Nothing is chosen, unless oks of several ballots add up.
+ */
+export function outbidEachBallot(cluster: PaxosCluster, node: NodeId): void {
+  const { acceptors, replicas } = ledgerOf(cluster);
+  const turns = new Map<number, number>();
+  const outbidRounds = new Set<number>();
+  let isOver = false;
+  const resumeAll = () => {
+    for (const acceptor of acceptors) cluster.resume(acceptor);
+  };
+
+  function outbid(used: Ballot, turn: number): void {
+    if (isOver) return;
+    const supporter = acceptors[turn % acceptors.length] ?? node;
+    const others = without(acceptors, supporter);
+    resumeAll();
+    if (turn % acceptors.length === 0) cluster.pause(supporter);
+    for (const other of others) send(cluster, other, prepare(ballot(used.round)));
+    cluster.note(`t1 outbids ${formatBallot(used)} at ${others}`);
+  }
+
+  cluster.filter((m) => {
+    if (m.from === 't1' || m.to === 't1') return 1;
+    if (m.method === 'forget' || !concernsAcceptor(m)) return OUTBID_MESSAGE_MS;
+    // A refusal would end the attempt before it has counted the oks.
+    if (m.kind === 'reply') return m.body.ok ? OUTBID_MESSAGE_MS : 2 * OUTBID_MESSAGE_MS;
+    const { round } = m.args.ballot;
+    const turn = turns.get(round) ?? turns.size;
+    turns.set(round, turn);
+    const phase = Math.floor(turn / acceptors.length) % 2 === 0 ? 'prepare' : 'accept';
+    if (m.method === phase && !outbidRounds.has(round)) {
+      outbidRounds.add(round);
+      cluster.after(0, () => outbid(m.args.ballot, turn));
+    }
+    return OUTBID_MESSAGE_MS;
+  });
+
+  const isReplica = replicas.includes(node);
+  const endMs = cluster.nowMs + OUTBID_MS_MAX;
+  if (!isReplica) decide(cluster, node);
+  while (turns.size <= OUTBID_BALLOTS && cluster.nowMs < endMs) {
+    if (isReplica && leaders(cluster).length > 0) propose(cluster, node);
+    cluster.run(2 * OUTBID_MESSAGE_MS);
+  }
+  isOver = true;
+  resumeAll();
+  cluster.filter(undefined);
+  cluster.note('t1 gives up');
+}

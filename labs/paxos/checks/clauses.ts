@@ -1,0 +1,212 @@
+/**
+ * The contract, from which the handout's rules are generated. Invariants check the clauses without a
+ * precondition at every event. The others say here how a swarm checks them.
+ */
+import type { NodeId, SimulatedClause } from 'faultlab';
+import { BURST_SIZE, commit, expectCaughtUp, expectCommandsApplied } from './commands.ts';
+import { connectedAmong, replicaGroups } from './connectivity.ts';
+import { expectDecided } from './decisions.ts';
+import { DISK_BYTES_MAX, expectForgotten, expectLogSurvives, expectNoWrites } from './disks.ts';
+import { BACKLOG_MAX } from './envelope.ts';
+import { awaitCalm, elect, expectOneLeader, expectTakeover } from './leaders.ts';
+import { ledgerOf } from './ledger.ts';
+import { expectReadsAnswered } from './reads.ts';
+import { expectAllAnswered } from './tester.ts';
+import type { PaxosCluster, PaxosContract } from './types.ts';
+
+export type PaxosClause = SimulatedClause<PaxosContract>;
+
+export const BURST_MS = 500;
+
+const WHILE_CONNECTED = 'While progress is owed';
+const WITHOUT_FAULTS = 'Without faults';
+/** How long a swarm watches a cluster that must be at rest. */
+const WATCH_MS = 1000;
+
+/** Runs a check on the connected replicas, both during faults and after them. */
+function onConnectedReplicas(
+  check: (cluster: PaxosCluster, among?: NodeId[]) => void,
+): Pick<PaxosClause, 'whileFaulty' | 'afterRecovery'> {
+  return {
+    whileFaulty(cluster, connectivity) {
+      const groups = replicaGroups(cluster, connectivity);
+      // That a leader is found beside stranded replicas is a clause of its own.
+      if (groups?.stranded.length === 0) check(cluster, groups.connected);
+    },
+    afterRecovery: (cluster) => check(cluster),
+  };
+}
+
+const SAFETY: readonly PaxosClause[] = [
+  {
+    id: 'promises',
+    text: 'An acceptor refuses exactly the ballots below the highest that it has said ok to. So a repeated request gets an ok again, unless a higher ballot came in between.',
+    rules: ['well-formed', 'refused-without-reason', 'promise-broken'],
+  },
+  {
+    id: 'reports',
+    text: 'A promise reports what was accepted: for each slot, the one proposal with the highest ballot.',
+    rules: ['accepted-not-reported', 'report-invented', 'slot-reported-twice'],
+  },
+  {
+    id: 'durability',
+    text: 'An acceptor stands by each ok after a crash.',
+    rules: ['lost-in-crash'],
+  },
+  {
+    id: 'ballots',
+    text: 'A node uses only ballots with its own name. It gives each ballot one value for a slot, over all its lives.',
+    rules: ['foreign-ballot', 'ballot-used-twice'],
+  },
+  {
+    id: 'proposals',
+    text: 'A proposal follows promises of a majority. It has the value of the highest proposal that they report. If they report none, it has a value that the grader asked for, unchanged, or in a log a no-op.',
+    rules: ['proposed-without-majority', 'wrong-value', 'value-invented'],
+  },
+  {
+    id: 'learning',
+    text: '`decide` returns, and a replica applies, only what is chosen. In each life, a replica applies slot after slot from 0 on.',
+    rules: ['not-chosen', 'apply-in-order'],
+  },
+  {
+    id: 'roles',
+    text: 'A replica says that it leads only after phase 1. Exactly then, `propose` returns true.',
+    rules: ['leader-without-majority', 'propose-answer'],
+  },
+  {
+    id: 'fresh-reads',
+    text: 'A read counts all slots that any replica had applied before it, and none that its own has not.',
+    rules: ['stale-read', 'read-ahead'],
+  },
+  { id: 'rejected', text: '`decide` and `read` never reject.' },
+];
+
+export const safeForgetting: PaxosClause = {
+  id: 'safe-forgetting',
+  text: 'Acceptors are told to forget only slots that every replica has applied, and has on its disk. No such slot gets another value.',
+  rules: ['forgotten-too-soon', 'choice-overruled'],
+  afterRecovery: (cluster) =>
+    expectLogSurvives(cluster, cluster.draw.pick(ledgerOf(cluster).replicas)),
+};
+
+export const replies: PaxosClause = {
+  id: 'replies',
+  when: WHILE_CONNECTED,
+  text: 'An acceptor answers within 1 s.',
+  rules: ['no-reply'],
+  whileFaulty: (cluster, { running }) => expectAllAnswered(cluster, running),
+  afterRecovery: (cluster) => expectAllAnswered(cluster, cluster.nodes),
+};
+
+export const decisions: PaxosClause = {
+  id: 'decisions',
+  when: WHILE_CONNECTED,
+  text: '`decide` resolves within 5 s on each connected proposer, even with five at once.',
+  rules: ['no-decision'],
+  whileFaulty: (cluster, connectivity) =>
+    expectDecided(cluster, ...connectedAmong(cluster, connectivity, ledgerOf(cluster).proposers)),
+  afterRecovery: (cluster) => expectDecided(cluster, ...ledgerOf(cluster).proposers),
+};
+
+export const election: PaxosClause = {
+  id: 'election',
+  when: WHILE_CONNECTED,
+  text: 'A connected replica leads within 5 s. **One replica is enough**: no majority of the replicas is needed for anything.',
+  rules: ['no-leader'],
+  ...onConnectedReplicas(elect),
+};
+
+export const takeover: PaxosClause = {
+  id: 'takeover',
+  when: WHILE_CONNECTED,
+  text: 'That also holds if the old leader has lost the acceptors, and still reaches the replicas.',
+  rules: ['no-takeover'],
+  whileFaulty(cluster, connectivity) {
+    const groups = replicaGroups(cluster, connectivity);
+    if (groups === undefined || groups.stranded.length === 0) return;
+    expectTakeover(cluster, groups);
+    commit(cluster, groups.connected);
+  },
+};
+
+export const catchingUp: PaxosClause = {
+  id: 'catching-up',
+  when: WHILE_CONNECTED,
+  text: `Within 5 s more, all connected replicas apply what is chosen, even if no command comes, and even one that is ${BACKLOG_MAX} commands behind.`,
+  rules: ['chosen-not-applied'],
+  ...onConnectedReplicas(expectCaughtUp),
+};
+
+export const commands: PaxosClause = {
+  id: 'commands',
+  when: WHILE_CONNECTED,
+  text: 'If a leader stays, they apply each of its commands within 5 s.',
+  rules: ['not-applied'],
+  ...onConnectedReplicas((cluster, among) => {
+    expectCommandsApplied(cluster, among);
+    commit(cluster, among);
+  }),
+};
+
+export const answers: PaxosClause = {
+  id: 'answers',
+  when: WHILE_CONNECTED,
+  text: 'A read is answered within 5 s: with a number if the replica stays leader, and with `null` if it stays a follower.',
+  rules: ['read-unanswered', 'follower-read'],
+  ...onConnectedReplicas(expectReadsAnswered),
+};
+
+export const stability: PaxosClause = {
+  id: 'stability',
+  when: WITHOUT_FAULTS,
+  text: 'From 1 s after the first applied command, or once all faults have had their effect, exactly one replica leads, and `prepare` is sent only for reads.',
+  rules: ['phase-one-again', 'not-one-leader'],
+  afterRecovery(cluster) {
+    if (awaitCalm(cluster)) expectOneLeader(cluster, WATCH_MS);
+  },
+};
+
+const pipelining: PaxosClause = {
+  id: 'pipelining',
+  when: WITHOUT_FAULTS,
+  text: `A leader applies ${BURST_SIZE} commands that come together within ${BURST_MS} ms, when a message takes 20 ms.`,
+  rules: ['one-at-a-time'],
+};
+
+export const smallAcceptors: PaxosClause = {
+  id: 'small-acceptors',
+  when: WITHOUT_FAULTS,
+  text: `5 s after all replicas have applied every slot with a proposal, an acceptor has at most ${DISK_BYTES_MAX} bytes on its disk.`,
+  rules: ['not-forgotten'],
+  afterRecovery: expectForgotten,
+};
+
+export const rest: PaxosClause = {
+  id: 'rest',
+  when: WITHOUT_FAULTS,
+  text: 'From 5 s after the last command, no node writes to its disk, reads or not. That also holds while a replica is down.',
+  rules: ['read-writes'],
+  afterRecovery(cluster) {
+    if (!awaitCalm(cluster)) return;
+    expectNoWrites(cluster, {
+      during: 'a pause in commands and reads',
+      work: () => cluster.run(WATCH_MS),
+    });
+  },
+};
+
+export const CLAUSES: readonly PaxosClause[] = [
+  ...SAFETY,
+  safeForgetting,
+  replies,
+  decisions,
+  election,
+  takeover,
+  catchingUp,
+  commands,
+  answers,
+  stability,
+  pipelining,
+  smallAcceptors,
+  rest,
+];

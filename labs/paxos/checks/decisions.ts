@@ -1,0 +1,42 @@
+/** Asks proposers to decide, and checks their answers. */
+
+import type { NodeId } from 'faultlab';
+import { lastCallsOf } from '../../kit/calls.ts';
+import { formatSeconds } from '../../kit/format.ts';
+import { expectChosen } from './learners.ts';
+import type { PaxosCluster } from './types.ts';
+import { callAsync, describeTraffic, newValue, PROGRESS_TIMEOUT_MS } from './workload.ts';
+
+/** Whether each proposer that was asked since it booted has decided. */
+function decisionsOf(cluster: PaxosCluster): Map<NodeId, boolean> {
+  return cluster.state('decisions', () => {
+    const decisions = new Map<NodeId, boolean>();
+    cluster.onBoot((node) => decisions.delete(node));
+    return decisions;
+  });
+}
+
+/** Asks a running proposer for a new value, at most once per incarnation. */
+export function decide(cluster: PaxosCluster, node: NodeId, length?: number): void {
+  const decisions = decisionsOf(cluster);
+  if (!cluster.isUp(node) || cluster.isPaused(node) || decisions.has(node)) return;
+  decisions.set(node, false);
+  callAsync(cluster, node, ['decide', newValue(cluster, length)], (value) => {
+    expectChosen(cluster, node, { slot: 0, value });
+    decisions.set(node, true);
+  });
+}
+
+export function expectDecided(cluster: PaxosCluster, ...nodes: readonly NodeId[]): void {
+  for (const node of nodes) decide(cluster, node);
+  const { nowMs } = cluster;
+  const undecided = () => nodes.filter((node) => !decisionsOf(cluster).get(node));
+  if (cluster.runUntil(() => undecided().length === 0, PROGRESS_TIMEOUT_MS)) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'no-decision',
+    rule: 'A connected proposer decides within 5 s (handout, The contract)',
+    evidence: `${undecided()} did not decide from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}; ${describeTraffic(cluster)}${cluster.describeSilence(...undecided())}`,
+    picture: lastCallsOf(cluster, undecided()[0]),
+  });
+}

@@ -1,0 +1,56 @@
+/** The clusters, faults and inputs under which the contract holds. */
+import type { Envelope } from 'faultlab';
+import { DISK_BYTES_MAX } from './disks.ts';
+
+export const ONE_ACCEPTOR = { a: 1, t: 1 };
+
+export const PROPOSER_SIZES = [
+  { a: 3, p: 3 },
+  { a: 4, p: 2 },
+  { a: 5, p: 3 },
+  { a: 2, p: 2 },
+  { a: 1, p: 2 },
+] as const;
+
+export const MOST_PROPOSERS = { a: 3, p: 5 };
+
+export const REPLICA_SIZES = [
+  { a: 3, r: 3 },
+  { a: 4, r: 2 },
+  { a: 3, r: 2, t: 1 },
+  { a: 5, r: 3, t: 1 },
+  { a: 2, r: 5 },
+  { a: 3, r: 1, t: 1 },
+  { a: 1, r: 2 },
+] as const;
+
+export const LONGEST_FAULT_MS = 20_000;
+export const LATEST_MESSAGE_MS = 5000;
+export const SLOWEST_FSYNC_MS = 2000;
+/** The most commands that a replica has to catch up on. */
+export const BACKLOG_MAX = 250;
+
+export type ValueInput = {
+  /** The length of a value. */
+  readonly characters: number;
+};
+
+export const ENVELOPE: Envelope<ValueInput> = {
+  sizes: [...PROPOSER_SIZES, MOST_PROPOSERS, ...REPLICA_SIZES, ONE_ACCEPTOR],
+  roles: { a: 'acceptor', p: 'proposer', r: 'replica', t: 'tester' },
+  faults: {
+    crash: {},
+    powerFailure: {},
+    pause: {},
+    partition: {},
+    oneWayCut: {},
+    loss: {},
+    duplication: { maxMs: LATEST_MESSAGE_MS },
+    delay: { maxMs: LATEST_MESSAGE_MS },
+    slowDisk: { maxMs: SLOWEST_FSYNC_MS },
+    clockDrift: { minRate: 0.1, maxRate: 3 },
+  },
+  longestFaultMs: LONGEST_FAULT_MS,
+  inputs: { characters: [0, 8, 8, 8, 8, DISK_BYTES_MAX] },
+  inputLabels: { characters: 'Characters in a value' },
+};

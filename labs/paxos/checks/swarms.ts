@@ -1,0 +1,203 @@
+/**
+ * The swarm of each part. `lab hunt` draws from the whole envelope. `lab test` draws shorter faults,
+ * of which more fit into its time, and leaves the limits to scripted scenarios.
+ */
+import { type Draw, type Envelope, type NodeId, swarm } from 'faultlab';
+import { powerFailure } from '../../kit/faults.ts';
+import type { Slot } from '../contract.ts';
+import { formatBallot } from '../feedback/format.ts';
+import * as clause from './clauses.ts';
+import { BURST_SIZE, commandsOf, propose, proposeBurst } from './commands.ts';
+import { decide } from './decisions.ts';
+import { DISK_BYTES_MAX, expectForgotten } from './disks.ts';
+import { ENVELOPE, ONE_ACCEPTOR, REPLICA_SIZES, type ValueInput } from './envelope.ts';
+import { leaders, runningReplicas } from './leaders.ts';
+import { ledgerOf } from './ledger.ts';
+import { read } from './reads.ts';
+import { accept, ballot, forget, prepare, send, sendAndWait } from './tester.ts';
+import type { PaxosCluster, PaxosContract } from './types.ts';
+import { BOOT_MS, drawValue, newValue } from './workload.ts';
+
+type Limits = Envelope<ValueInput>;
+
+export const SHORT_FAULTS: Limits = {
+  ...ENVELOPE,
+  faults: {
+    ...ENVELOPE.faults,
+    duplication: { maxMs: 1500 },
+    delay: { maxMs: 1500 },
+    slowDisk: { maxMs: 200 },
+    clockDrift: { minRate: 0.5, maxRate: 2 },
+  },
+  longestFaultMs: 2500,
+};
+
+// ── Acceptors ───────────────────────────────────────────────────────────────────────────────────
+
+type AcceptorInput = {
+  readonly method: 'prepare' | 'accept' | 'forget';
+  /** How far the round is above the highest so far. */
+  readonly roundsAhead: number;
+  readonly owner: NodeId;
+  readonly slot: Slot;
+};
+
+/** Slots of different lengths sort differently as text, and so do the rounds from the first on. */
+const SLOTS = [0, 1, 2, 9, 10, 100];
+const FIRST_ROUND = 8;
+
+const highestRoundOf = (cluster: PaxosCluster) =>
+  cluster.state('highest round', () => ({ round: FIRST_ROUND }));
+
+function askAcceptor(cluster: PaxosCluster, input: AcceptorInput): NodeId {
+  const { method, roundsAhead, owner, slot } = input;
+  const { a1 } = cluster.ids;
+  const highest = highestRoundOf(cluster);
+  const used = ballot(highest.round + roundsAhead, owner);
+  highest.round = Math.max(highest.round, used.round);
+  // A ballot has one value for a slot, and neighbouring ballots often have the same.
+  const values = [null, '', 'x', 'x', 'y'];
+  const value = values[(used.round + slot + owner.charCodeAt(1)) % values.length] ?? null;
+  const requests = {
+    prepare: prepare(used, slot),
+    accept: accept(used, slot, value),
+    forget: forget(slot),
+  };
+  send(cluster, a1, requests[method]);
+  return a1;
+}
+
+/** Makes the acceptor show its promise and its proposals after a crash. */
+function auditAcceptor(cluster: PaxosCluster): void {
+  const { round } = highestRoundOf(cluster);
+  powerFailure(cluster);
+  const prepares = [round - 1, round, round + 1].map((each) => prepare(ballot(each, 'p4')));
+  sendAndWait(cluster, cluster.ids.a1, ...prepares);
+}
+
+function fillAndForget(cluster: PaxosCluster): void {
+  const { round } = highestRoundOf(cluster);
+  const slot = Math.max(...SLOTS) + 1;
+  const large = accept(ballot(round + 1), slot, newValue(cluster, DISK_BYTES_MAX));
+  sendAndWait(cluster, cluster.ids.a1, large, forget(slot + 1));
+  expectForgotten(cluster);
+}
+
+/** The tester sends one acceptor any requests that correct proposers could. */
+export function acceptorSwarm({ forgets }: { readonly forgets: boolean }) {
+  const scenario = swarm<PaxosContract, AcceptorInput>({
+    envelope: {
+      sizes: [ONE_ACCEPTOR],
+      faults: {
+        crash: { of: ['a'] },
+        pause: { of: ['a'] },
+        duplication: { maxMs: 300 },
+        delay: { maxMs: 100 },
+        slowDisk: { of: ['a'], maxMs: 30 },
+      },
+      longestFaultMs: 40,
+      inputs: {
+        method: ['prepare', 'prepare', 'accept', 'accept', forgets ? 'forget' : 'accept'],
+        roundsAhead: [-2, -1, 0, 0, 0, 1, 1, 2],
+        owner: ['p2', 'p4', 'r3'],
+        slot: SLOTS,
+      },
+    },
+    clauses: [clause.replies],
+    operate: askAcceptor,
+    scale: {
+      startMs: [BOOT_MS],
+      busyMs: [20, 100, 400],
+      operations: [4, 12, 40],
+      faults: [1, 4, 8],
+    },
+  });
+  return {
+    ...scenario,
+    run(cluster: PaxosCluster) {
+      scenario.run(cluster);
+      auditAcceptor(cluster);
+      if (forgets) fillAndForget(cluster);
+    },
+  };
+}
+
+// ── Proposers ───────────────────────────────────────────────────────────────────────────────────
+
+export const proposerSwarm = (limits: Limits, sizes: Limits['sizes']) =>
+  swarm<PaxosContract, ValueInput>({
+    envelope: { ...limits, sizes },
+    clauses: [clause.replies, clause.decisions],
+    operate(cluster, { characters }, draw) {
+      const proposer = draw.pick(ledgerOf(cluster).proposers);
+      decide(cluster, proposer, characters);
+      return proposer;
+    },
+    groups: (cluster) => [ledgerOf(cluster).acceptors, ledgerOf(cluster).proposers],
+    // One value is chosen within milliseconds, so the faults have to come early.
+    scale: { startMs: [BOOT_MS], busyMs: [10, 60, 1000], operations: [3, 10, 20] },
+  });
+
+// ── Replicas ────────────────────────────────────────────────────────────────────────────────────
+
+type LogInput = ValueInput & { readonly operation: 'propose' | 'burst' | 'read' | 'outbid' };
+
+/** Bursts end here, because every command is repeated for as long as a fault lasts. */
+const BURST_COMMANDS_MAX = 60;
+
+/** The tester, if there is one, plays a candidate that reaches some acceptors and then vanishes. */
+function outbidLeader(cluster: PaxosCluster, draw: Draw): undefined {
+  if (!cluster.nodes.includes('t1')) return;
+  const { acceptors, highestBallot } = ledgerOf(cluster);
+  const higher = ballot(highestBallot.round + draw.pick([1, 1, 100]));
+  const reached = draw.shuffle(acceptors).slice(0, draw.int(1, acceptors.length));
+  cluster.note(`t1 sends ${reached} a prepare in ballot ${formatBallot(higher)}`);
+  for (const node of reached) send(cluster, node, prepare(higher));
+}
+
+/** Calls every running replica, whatever its role. */
+function callReplicas(cluster: PaxosCluster, { operation, characters }: LogInput, draw: Draw) {
+  const claimants = leaders(cluster);
+  for (const node of runningReplicas(cluster)) {
+    if (operation === 'read') read(cluster, node);
+    else propose(cluster, node, drawValue(cluster, characters));
+  }
+  const [leader] = claimants;
+  if (leader && operation === 'burst' && commandsOf(cluster).length < BURST_COMMANDS_MAX)
+    proposeBurst(cluster, leader, draw.int(2, BURST_SIZE - 1));
+  return leader;
+}
+
+const replicaSwarm =
+  (operations: readonly LogInput['operation'][], clauses: readonly clause.PaxosClause[]) =>
+  (limits: Limits) =>
+    swarm<PaxosContract, LogInput>({
+      envelope: {
+        ...limits,
+        sizes: REPLICA_SIZES,
+        inputs: { ...limits.inputs, operation: operations },
+      },
+      clauses: [clause.replies, clause.election, ...clauses],
+      operate: (cluster, input, draw) =>
+        input.operation === 'outbid'
+          ? outbidLeader(cluster, draw)
+          : callReplicas(cluster, input, draw),
+      targets: (cluster) => leaders(cluster),
+      groups: (cluster) => [ledgerOf(cluster).acceptors, ledgerOf(cluster).replicas],
+      scale: { startMs: [100, 1500], busyMs: [500, 2000, 4000], operations: [4, 12, 40] },
+    });
+
+export const logSwarm = replicaSwarm(
+  ['propose', 'propose', 'propose', 'burst', 'outbid'],
+  [clause.takeover, clause.catchingUp, clause.commands, clause.stability],
+);
+
+export const forgettingSwarm = replicaSwarm(
+  ['propose', 'propose', 'propose', 'burst', 'outbid'],
+  [clause.commands, clause.smallAcceptors, clause.safeForgetting],
+);
+
+export const readSwarm = replicaSwarm(
+  ['propose', 'burst', 'read', 'read', 'read', 'outbid'],
+  [clause.answers, clause.commands, clause.rest],
+);

@@ -1,0 +1,112 @@
+/**
+ * Requests from the tester to acceptors. The invariants check the replies, and whether there was one
+ * is read from the network, as the tester runs beside the submission's code.
+ */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import type { Ballot, Slot, Value } from '../contract.ts';
+import { formatRequest } from '../feedback/format.ts';
+import { ledgerOf } from './ledger.ts';
+import type { AcceptorRequest, PaxosCluster, PaxosContract } from './types.ts';
+import { BOOT_MS } from './workload.ts';
+
+const REPLY_TIMEOUT_MS = 1000;
+
+export const ballot = (round: number, node = 't1'): Ballot => ({ round, node });
+export const prepare = (ballot: Ballot, from: Slot = 0): AcceptorRequest => [
+  'prepare',
+  { ballot, from },
+];
+export const accept = (ballot: Ballot, slot: Slot, value: Value): AcceptorRequest => [
+  'accept',
+  { ballot, slot, value },
+];
+export const forget = (below: Slot): AcceptorRequest => ['forget', { below }];
+
+/** The traffic of one acceptor since it booted. */
+interface Traffic {
+  requests: number;
+  replies: number;
+  /** The requests before its first reply. They may have come while it booted, and been lost. */
+  earlyRequests: number;
+  /** The last request of the tester whose reply has reached it, as JSON. */
+  lastAnswered?: string;
+}
+
+const trafficOf = (run: Pick<InvariantContext, 'state'>) =>
+  run.state('acceptor traffic', () => new Map<NodeId, Traffic>());
+
+export function trafficInvariant(): Invariant<PaxosContract> {
+  let traffic = new Map<NodeId, Traffic>();
+  return {
+    name: 'counts the replies of acceptors',
+    onBoot(node, context) {
+      traffic = trafficOf(context);
+      if (ledgerOf(context).acceptors.includes(node))
+        traffic.set(node, { requests: 0, replies: 0, earlyRequests: 0 });
+    },
+    onDeliver({ kind, from, to, method, args }) {
+      const acceptor = traffic.get(kind === 'request' ? to : from);
+      if (acceptor === undefined) return;
+      if (kind === 'request') {
+        acceptor.requests++;
+        if (acceptor.replies === 0) acceptor.earlyRequests++;
+      } else if (to === 't1') acceptor.lastAnswered = JSON.stringify([method, args]);
+    },
+    onSend({ from }) {
+      const acceptor = traffic.get(from);
+      if (acceptor !== undefined) acceptor.replies++;
+    },
+  };
+}
+
+function failWithoutReply(cluster: PaxosCluster, evidence: string): never {
+  return cluster.fail({
+    kind: 'liveness',
+    ruleId: 'no-reply',
+    rule: 'An acceptor answers each request within 1 s (handout, The contract)',
+    evidence,
+    lookAt: 'is there a handler, and what is it waiting for?',
+  });
+}
+
+/** Sends a request without waiting. */
+export function send(cluster: PaxosCluster, to: NodeId, request: AcceptorRequest): void {
+  cluster.request(cluster.ids.t1, 'ask', [to, ...request], () => {});
+}
+
+/** Sends these requests, each after the reply to the previous one. */
+export function sendAndWait(
+  cluster: PaxosCluster,
+  to: NodeId,
+  ...requests: readonly AcceptorRequest[]
+): void {
+  cluster.run(BOOT_MS);
+  const traffic = trafficOf(cluster).get(to);
+  for (const request of requests) {
+    const json = JSON.stringify(request);
+    delete traffic?.lastAnswered;
+    send(cluster, to, request);
+    if (!cluster.runUntil(() => traffic?.lastAnswered === json, REPLY_TIMEOUT_MS))
+      failWithoutReply(cluster, `${to} did not answer ${formatRequest(request)}`);
+  }
+}
+
+/**
+ * Waits until these acceptors have answered all that has reached them. After a pause or a slow
+ * disk there can be a long queue, and no progress is owed until it is gone.
+ */
+export function expectAllAnswered(cluster: PaxosCluster, acceptors: readonly NodeId[]): void {
+  for (const [node, traffic] of trafficOf(cluster)) {
+    const { requests } = traffic;
+    while (acceptors.includes(node) && traffic.replies < requests) {
+      const { replies } = traffic;
+      if (cluster.runUntil(() => traffic.replies > replies, REPLY_TIMEOUT_MS)) continue;
+      if (replies + traffic.earlyRequests >= requests) break;
+      failWithoutReply(
+        cluster,
+        `${node} has got ${requests} requests since it booted, and answered ${replies}`,
+      );
+    }
+  }
+}

@@ -1,0 +1,265 @@
+/** Part C, continued. Changes of leader, and a log at the limits of the contract. */
+
+import type { NodeId, Scenario } from 'faultlab';
+import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import {
+  OUTAGE_MS,
+  outbidEachBallot,
+  slowDownMessages,
+  withholdMajority,
+} from '../checks/adversaries.ts';
+import {
+  commit,
+  commitMany,
+  expectCaughtUp,
+  expectCommandsApplied,
+  propose,
+  stableLeader,
+} from '../checks/commands.ts';
+import { BACKLOG_MAX, LONGEST_FAULT_MS } from '../checks/envelope.ts';
+import { awaitLeader, elect, expectTakeover } from '../checks/leaders.ts';
+import { ledgerOf } from '../checks/ledger.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
+import { logSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
+import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
+import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
+import {
+  caseOfSeed,
+  drawValue,
+  newValue,
+  PROGRESS_TIMEOUT_MS,
+  stopDropping,
+} from '../checks/workload.ts';
+
+const followersOf = (cluster: PaxosCluster, leader: NodeId) =>
+  without(ledgerOf(cluster).replicas, leader);
+
+/**
+ * Leaves one slot for each way in which three acceptors can hold no proposal, or one of three
+ * ballots. Among the values are no-ops and empty commands.
+ */
+function leaveAllReports(cluster: PaxosCluster, acceptors: readonly NodeId[]): void {
+  const ballots = [ballot(9), ballot(10, 't0'), ballot(10)];
+  const choices = ballots.length + 1;
+  const slots = Array.from({ length: choices ** acceptors.length }, (_, slot) => slot);
+  for (const [rank, used] of ballots.entries())
+    for (const slot of cluster.draw.shuffle(slots)) {
+      const length = cluster.draw.pick([null, 0, undefined, undefined]);
+      const value = length === null ? null : newValue(cluster, length);
+      for (const [place, node] of acceptors.entries())
+        if (Math.floor(slot / choices ** place) % choices === rank)
+          sendAndWait(cluster, node, accept(used, slot, value));
+    }
+  cluster.note(`earlier leaders have left proposals in most of ${slots.length} slots`);
+}
+
+/**
+ * Lets the first campaign of r1 get its majority only after r2 has led, and r1 has begun another
+ * campaign. The promises of the first say nothing about what r2 got chosen.
+ */
+function completeOldCampaign(cluster: PaxosCluster): void {
+  const { r1, r2, a1, a3 } = cluster.ids;
+  const rounds = new Set<number>();
+  let reachable = a1;
+  cluster.absent(r2);
+  cluster.filter((m) => {
+    if (m.from === r2 && m.to === a3) return 'drop';
+    if (m.from !== r1 || m.method !== 'prepare' || !m.to.startsWith('a')) return undefined;
+    const [firstRound] = rounds.add(m.args.ballot.round);
+    return m.args.ballot.round === firstRound && m.to === reachable ? undefined : 'drop';
+  });
+  cluster.note(`${r1} reaches only ${a1}, in its first ballot; ${r2} does not reach ${a3}`);
+  cluster.runUntil(() => rounds.size > 0, PROGRESS_TIMEOUT_MS);
+  cluster.restart(r2);
+  if (awaitLeader(cluster, [r2])) propose(cluster, r2);
+  cluster.run(500);
+  cluster.crash(r2);
+  const campaigns = rounds.size;
+  cluster.runUntil(() => rounds.size > campaigns, PROGRESS_TIMEOUT_MS);
+  reachable = a3;
+  cluster.note(`the first ballot of ${r1} now reaches ${a3}`);
+  cluster.run(1500);
+  stopDropping(cluster);
+}
+
+export const takeovers: readonly Scenario<PaxosContract>[] = [
+  {
+    id: 'C10',
+    title: 'an idle leader that was replaced unawares learns what was chosen',
+    points: 1,
+    nodes: { a: 3, r: 2 },
+    seeds: SCRIPTED,
+    lookAt:
+      'if no command comes and no other replica is left, who can tell a leader of its successor?',
+    run(cluster) {
+      const leader = caseOfSeed(cluster, [stableLeader, elect])(cluster);
+      const others = followersOf(cluster, leader);
+      cluster.pause(leader);
+      cluster.isolate(leader);
+      commit(cluster, others);
+      crashAll(cluster, others);
+      cluster.run(200);
+      cluster.heal();
+      cluster.resume(leader);
+      expectCaughtUp(cluster);
+    },
+  },
+  {
+    id: 'C11',
+    title: 'a leader that has lost the acceptors lets another replica take over',
+    points: 1,
+    nodes: { a: 3, r: 3 },
+    seeds: SCRIPTED,
+    lookAt: 'what does a heartbeat tell a follower about the acceptors?',
+    run(cluster) {
+      const leader = stableLeader(cluster);
+      const connected = followersOf(cluster, leader);
+      cutBetween(cluster, [leader], ledgerOf(cluster).acceptors);
+      if (caseOfSeed(cluster, [true, false])) propose(cluster, leader);
+      expectTakeover(cluster, { connected, stranded: [leader] });
+      commit(cluster, connected);
+      cluster.heal();
+      expectCaughtUp(cluster);
+    },
+  },
+  {
+    id: 'C12',
+    title: 'a log needs more than half of the acceptors, in both phases, and no more',
+    points: 1,
+    nodes: { a: 4, r: 2 },
+    sizes: [
+      { a: 4, r: 2 },
+      { a: 5, r: 1 },
+      { a: 3, r: 5 },
+      { a: 2, r: 1 },
+      { a: 1, r: 2 },
+    ],
+    seeds: { test: 5, grade: 15 },
+    lookAt: 'what does a replica count, and of how many?',
+    run(cluster) {
+      const { r1 } = cluster.ids;
+      for (const node of followersOf(cluster, r1)) cluster.absent(node);
+      withholdMajority(cluster, r1);
+      commit(cluster);
+      restartAll(cluster, ledgerOf(cluster).replicas);
+      commit(cluster);
+    },
+  },
+  {
+    id: 'C13',
+    title: 'no replica gives up, however long a fault lasts',
+    points: 1,
+    nodes: { a: 3, r: 2 },
+    seeds: SCRIPTED,
+    lookAt: 'which retry has a limit, and which wait has none?',
+    run(cluster) {
+      const { acceptors } = ledgerOf(cluster);
+      const lost = drawValue(cluster);
+      const first = stableLeader(cluster);
+      cluster.filter((m) => (m.method === 'accept' && m.args?.value === lost ? 'drop' : undefined));
+      cluster.note(`each accept of ${lost} is lost`);
+      propose(cluster, first, lost);
+      cluster.run(LONGEST_FAULT_MS);
+      stopDropping(cluster);
+      expectCommandsApplied(cluster);
+      const leader = commit(cluster);
+      crashAll(cluster, [...acceptors, leader]);
+      cluster.run(OUTAGE_MS);
+      restartAll(cluster, acceptors);
+      commit(cluster);
+    },
+  },
+  {
+    id: 'C14',
+    title: 'a new leader takes the highest report for each slot, in any order of replies',
+    points: 1,
+    nodes: { a: 5, r: 1, t: 1 },
+    seeds: SCRIPTED,
+    lookAt: 'which report counts for a slot, and which slot does the first command get?',
+    run(cluster) {
+      const { r1, a1, a2, a3, a4, a5 } = cluster.ids;
+      for (const node of [r1, a4, a5]) cluster.absent(node);
+      leaveAllReports(cluster, [a1, a2, a3]);
+      const high = ballot(cluster.draw.int(50_000, 90_000));
+      for (const node of [a1, a2, a3]) {
+        sendAndWait(cluster, node, prepare(high));
+        // An acceptor that writes for one request at a time must keep up with all the slots.
+        cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
+      }
+      cluster.note(`${a1},${a2},${a3} have promised round ${high.round}`);
+      cluster.restart(r1);
+      commit(cluster);
+    },
+  },
+  {
+    id: 'C15',
+    title: 'a replica counts an ok only for the ballot and the phase that asked for it',
+    points: 1,
+    nodes: { a: 3, r: 2, t: 1 },
+    seeds: SCRIPTED,
+    lookAt: 'which counts outlive a campaign?',
+    run(cluster) {
+      completeOldCampaign(cluster);
+      outbidEachBallot(cluster, cluster.ids.r1);
+      commit(cluster);
+    },
+  },
+  {
+    id: 'C16',
+    title: 'a replica that has missed little or much catches up, as follower or as leader',
+    points: 1,
+    nodes: { a: 3, r: 2 },
+    seeds: { test: 2, grade: 8 },
+    lookAt: 'how does a leader know what a replica lacks, also after that replica has restarted?',
+    run(cluster) {
+      const leader = stableLeader(cluster);
+      const follower = cluster.draw.pick(followersOf(cluster, leader));
+      cutBetween(cluster, [leader], [follower]);
+      propose(cluster, leader);
+      cluster.run(40);
+      cluster.heal();
+      expectCaughtUp(cluster);
+
+      cluster.disk(follower, { fsyncMs: 200 });
+      cluster.onCrash(follower, 'lose');
+      commit(cluster);
+      cluster.run(300);
+      cluster.crash(follower);
+      for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
+      const lastLeader = commitMany(cluster, BACKLOG_MAX);
+      if (caseOfSeed(cluster, [false, true])) cluster.crash(lastLeader);
+      else cluster.run(LONGEST_FAULT_MS);
+      cluster.restart(follower);
+      expectCaughtUp(cluster);
+    },
+  },
+  {
+    id: 'C17',
+    title: 'a log goes on when replies take almost 100 ms, and when one acceptor refuses',
+    points: 1,
+    nodes: { a: 3, r: 2, t: 1 },
+    seeds: SCRIPTED,
+    lookAt: 'how long does a call wait, and what if neither oks nor refusals can make a majority?',
+    run(cluster) {
+      const { a1, a2 } = cluster.ids;
+      const leader = stableLeader(cluster);
+      slowDownMessages(cluster);
+      commit(cluster);
+      crashAll(cluster, [leader, a1]);
+      commit(cluster);
+      const high = ballot(cluster.draw.int(50_000, 90_000));
+      sendAndWait(cluster, a2, prepare(high));
+      cluster.note(`${a2} alone has promised round ${high.round}`);
+      commit(cluster);
+    },
+  },
+  {
+    id: 'C18',
+    title: 'in any cluster and under any mix of faults, the log grows whenever it can',
+    points: 1,
+    seeds: { test: 56, grade: 140 },
+    lookAt: 'which of the faults in the story does your replica not expect?',
+    ...logSwarm(SHORT_FAULTS),
+  },
+];
