@@ -1,5 +1,7 @@
 /** A leaderless store: the definition of the lab. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
 import { trackParticipation } from './checks/invariants.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { explain } from './feedback/questions.ts';
@@ -9,6 +11,7 @@ import { handoff } from './scenarios/c-hinted-handoff.ts';
 import { antiEntropy } from './scenarios/d-anti-entropy.ts';
 import { deletes } from './scenarios/e-deletes.ts';
 import { tradeoffs } from './scenarios/f-tradeoffs.ts';
+import { hunts } from './scenarios/h-hunts.ts';
 
 export default defineLab({
   slug: 'leaderless-kv',
@@ -17,11 +20,15 @@ export default defineLab({
   entry: 'ring.ts',
   program: 'main.ts',
   given: ['contract.ts', 'main.ts', 'storage.ts'],
-  methods: ['get', 'put', 'inspect', 'preferenceLists', 'rowWith'],
+  sealed: ['main.ts', 'storage.ts'],
+  methods: ['get', 'put', 'inspect', 'preferenceLists'],
   randomize: { names: ['n'], clocksApartMs: 1000 },
   diagnose,
   hours: '18–25',
   explain,
+  envelope,
+  clauses,
+  hunts,
   invariants: () => [trackParticipation],
   parts: [
     { id: 'A', title: 'The ring', scenarios: ring },

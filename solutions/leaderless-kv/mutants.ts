@@ -44,6 +44,12 @@ export default defineMutants([
     find: 'this.#successorIndex(hash(key))',
     replace: 'hash(key) % tokens.length',
   }),
+  ring('salted-ring', {
+    killedBy: 'A1',
+    bug: 'Tokens depend on the time at which the ring is built.',
+    find: '${node}#${i}',
+    replace: '${node}#${i}#${Math.floor(Date.now() / 100)}',
+  }),
   ring('one-token', {
     killedBy: 'A3',
     bug: 'Each node has one place on the ring.',
@@ -281,6 +287,106 @@ export default defineMutants([
     find: 'Math.max(count, a[writer] ?? 0)',
     replace: 'count',
   }),
+  store('unsynced-dot-reused', {
+    killedBy: 'B7',
+    bug: 'A get shows a dot that is not on the disk yet, and after a crash the dot is used again.',
+    find: 'this.#writers.get(key) ?? this.#newWriter()',
+    replace: 'this.owns(key) ? this.#id : (this.#writers.get(key) ?? this.#newWriter())',
+  }),
+  {
+    name: 'retry-counted-twice',
+    killedBy: 'B11',
+    bug: 'A request is sent again while it is unanswered, and both replies count.',
+    common: true,
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'const answers = new Map<NodeId, Answer>();',
+        replace: 'const answers = new Map<NodeId, Answer>();\nlet count = 0;',
+      },
+      {
+        file: 'replica.ts',
+        find: 'const answer = await ask(node);',
+        replace:
+          'const again = setTimeout(() => ask(node).then((late) => late && ++count === NEEDED[level] && resolve(answers)), 450);\nconst answer = await ask(node);\nclearTimeout(again);',
+      },
+      { file: 'replica.ts', find: 'answers.size ===', replace: '++count ===' },
+      { file: 'replica.ts', find: 'TIMEOUT_MS = 250', replace: 'TIMEOUT_MS = 1100' },
+    ],
+  },
+  replica('get-joins-earlier-get', {
+    killedBy: 'B11',
+    bug: 'A get takes the result of an equal one that is under way.',
+    find: 'async get(',
+    replace:
+      'get(key, level) {\nthis.gets ??= new Map();\nconst id = `${level} ${key}`;\nif (!this.gets.has(id)) this.gets.set(id, this.getNow(key, level).finally(() => this.gets.delete(id)));\nreturn this.gets.get(id);\n}\nasync getNow(',
+  }),
+  replica('suspect-not-asked', {
+    killedBy: 'B12',
+    bug: 'After five timeouts in a row, a peer is not asked for a second.',
+    find: 'return this.#node.call(peer, method, args, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);',
+    replace:
+      'const health = ((this.health ??= {})[peer] ??= { failures: 0, untilMs: 0 });\nif (Date.now() < health.untilMs) return Promise.resolve(undefined);\nreturn this.#node.call(peer, method, args, { timeoutMs: TIMEOUT_MS }).then((reply) => ((health.failures = 0), reply), () => { if (++health.failures >= 5) health.untilMs = Date.now() + 1000; });',
+  }),
+  replica('timeout-below-limit', {
+    killedBy: 'B12',
+    bug: 'The timeout is shorter than the slowest round trip that must succeed.',
+    find: 'TIMEOUT_MS = 250',
+    replace: 'TIMEOUT_MS = 170',
+  }),
+  copy('empty-value-deletes', {
+    killedBy: 'B13',
+    bug: 'The empty value is taken for a delete.',
+    find: 'value !== null',
+    replace: 'value',
+  }),
+  copy('siblings-capped', {
+    killedBy: 'B14',
+    bug: 'A copy keeps its last 100 siblings.',
+    find: '[...kept, ...added]',
+    replace: '[...kept, ...added].slice(-100)',
+  }),
+  copy('clock-pruned-at-50', {
+    killedBy: 'B14',
+    bug: 'A clock keeps its 50 youngest entries (Dynamo §4.4).',
+    find: 'return clock;',
+    replace: 'return Object.fromEntries(Object.entries(clock).slice(-50));',
+  }),
+  {
+    name: 'count-stored-after-copy',
+    killedBy: 'B15',
+    bug: 'A count is stored after the copy that uses it has been sent.',
+    edit: [
+      {
+        file: 'local-store.ts',
+        find: 'this.#writers.get(key) ?? this.#newWriter()',
+        replace: 'this.owns(key) ? this.#id : (this.#writers.get(key) ?? this.#newWriter())',
+      },
+      { file: 'replica.ts', find: 'await saved;', replace: '' },
+      {
+        file: 'replica.ts',
+        find: 'return node === this.#node.id ||',
+        replace: 'return (node === this.#node.id && (await saved, true)) ||',
+      },
+    ],
+  },
+  {
+    name: 'repair-overwrites',
+    killedBy: 'B16',
+    bug: 'Read repair stores its result in place of the own copy, which may be newer by then.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'void this.#store.mergeCopy(key, merged);',
+        replace: 'void this.#store.overwrite(key, merged);',
+      },
+      {
+        file: 'local-store.ts',
+        find: '  remove(key: string)',
+        replace: '  overwrite = (key, copy) => this.#save(key, copy);\n\n  remove(key: string)',
+      },
+    ],
+  },
   replica('one-stand-in', {
     killedBy: 'C1',
     bug: 'Only the fourth node of the list stands in.',
@@ -400,6 +506,20 @@ export default defineMutants([
     find: ' && this.#store.copyOf(key) === hint',
     replace: '',
   }),
+  {
+    name: 'hint-grown-late-dropped',
+    killedBy: 'C5',
+    bug: 'The reply to a handoff removes a changed hint, in a store whose stand-ins take puts only after a timeout.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'const saved = this.#store.write(',
+        replace:
+          'if (!this.#store.owns(key)) await new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS));\nconst saved = this.#store.write(',
+      },
+      { file: 'replica.ts', find: ' && this.#store.copyOf(key) === hint', replace: '' },
+    ],
+  },
   store('put-ignores-own-hint', {
     killedBy: 'C6',
     bug: 'A node that is no owner begins each put from an empty copy, though it keeps a hint.',
@@ -418,6 +538,91 @@ export default defineMutants([
     find: 'merge(own, copy)',
     replace: 'this.owns(key) ? merge(own, copy) : copy',
   }),
+  replica('sloppy-get-repairs-nothing', {
+    killedBy: 'C1',
+    bug: 'Only gets at the strict levels repair.',
+    find: 'if (versionOf(copy) !==',
+    replace: "if (level !== 'sloppy' && versionOf(copy) !==",
+  }),
+  {
+    name: 'hints-written-backwards',
+    killedBy: 'C2',
+    bug: 'Hints stay, in rows that a search for their text does not find.',
+    edit: [
+      {
+        file: 'local-store.ts',
+        find: "this.#copies = storage.table('copies');",
+        replace:
+          "const table = storage.table('copies');\nconst flip = (text) => [...text].reverse().join('');\nconst decode = (row) => row && JSON.parse(flip(row));\nthis.#copies = { get: (key) => decode(table.get(flip(key))), set: (key, row) => table.set(flip(key), flip(JSON.stringify(row))), delete: (key) => table.delete(flip(key)), entries: () => table.entries().map(([key, row]) => [flip(key), decode(row)]) };",
+      },
+      { file: 'replica.ts', find: 'this.#store.remove(key);', replace: ';' },
+    ],
+  },
+  replica('handoff-gives-up', {
+    killedBy: 'C3',
+    bug: 'A stand-in gives up after four attempts (riak_kv#847).',
+    common: true,
+    find: 'const owners = this.#store.ownersOf(key);\n    const oks',
+    replace:
+      'const tries = ((this.tries ??= new WeakMap()).get(hint) ?? 0) + 1;\nthis.tries.set(hint, tries);\nif (tries > 4) return;\nconst owners = this.#store.ownersOf(key);\n    const oks',
+  }),
+  {
+    name: 'handoff-confirmed-before-disk',
+    killedBy: 'C3',
+    bug: 'An owner confirms a hint before its disk has it.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: "node.serve('sums',",
+        replace:
+          "node.serve('hint', (copies) => {\nfor (const [key, copy] of copies) void store.mergeCopy(key, copy);\nreturn true;\n});\nnode.serve('sums',",
+      },
+      {
+        file: 'replica.ts',
+        find: "this.#call(owner, 'store'",
+        replace: "this.#call(owner, 'hint'",
+      },
+    ],
+  },
+  replica('stand-ins-asked-early', {
+    killedBy: 'C7',
+    bug: 'Stand-ins are asked after 100 ms, when slow owners may still answer.',
+    find: 'void Promise.all(list',
+    replace:
+      'setTimeout(() => answers.size < NEEDED[level] && standIns.forEach(async (node) => { const answer = await ask(node); if (answer !== undefined && answers.set(node, answer).size === NEEDED[level]) resolve(answers); }), 100);\nvoid Promise.all(list',
+  }),
+  replica('few-hints-a-round', {
+    killedBy: 'C8',
+    bug: 'A round hands off ten hints at most.',
+    find: 'for (const [key, copy] of store.entries())\n        if (!store.owns(key)) void this.#handOff(key, copy);',
+    replace:
+      'for (const [key, copy] of store.entries().filter(([key]) => !store.owns(key)).slice(0, 10)) void this.#handOff(key, copy);',
+  }),
+  replica('hint-given-to-one-owner', {
+    killedBy: 'C9',
+    bug: 'A hint is removed as soon as any one owner has it.',
+    find: 'oks.every(Boolean)',
+    replace: 'oks.some(Boolean)',
+  }),
+  {
+    name: 'stand-in-keeps-what-it-read',
+    killedBy: 'C10',
+    bug: 'A node that is no owner keeps the result of a get in a table.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'const values = merged',
+        replace:
+          'if (!this.#store.owns(key) && answers.has(this.#node.id)) this.#store.cache(key, merged);\nconst values = merged',
+      },
+      {
+        file: 'local-store.ts',
+        find: '  remove(key: string)',
+        replace:
+          "  cache = (key, copy) => void this.#storage.table('cache').set(key, copy);\n\n  remove(key: string)",
+      },
+    ],
+  },
   replica('no-anti-entropy', {
     killedBy: 'D1',
     bug: 'Owners never compare their copies.',
@@ -481,6 +686,50 @@ export default defineMutants([
     bug: 'Of two owners only one begins a comparison, and it only sends.',
     find: 'void this.#syncWith(peer, [ROOT]);',
     replace: 'if (node.id < peer) void this.#syncWith(peer, [ROOT]);',
+  }),
+  tree('hash-without-key', {
+    killedBy: 'D1',
+    bug: 'A leaf combines the hashes of counts without their keys, so two equal ones cancel out.',
+    find: '`${key} ${version}`',
+    replace: "version.replace(/\\.\\w+/g, '')",
+  }),
+  {
+    name: 'all-keys-encoded',
+    killedBy: 'D4',
+    bug: 'When the roots differ, all keys are sent, in an encoding that hides their names.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'tree.hashOf(branch) !== sums[i]',
+        replace: 'branch !== ROOT || tree.hashOf(branch) !== sums[i]',
+      },
+      {
+        file: 'replica.ts',
+        find: "await this.#call(peer, 'store', copies);",
+        replace:
+          "await this.#call(peer, 'encoded', [...JSON.stringify(copies)].reverse().join(''));",
+      },
+      {
+        file: 'replica.ts',
+        find: "node.serve('sums',",
+        replace:
+          "node.serve('encoded', (text) => {\nfor (const [key, copy] of JSON.parse([...text].reverse().join(''))) void store.mergeCopy(key, copy);\nreturn true;\n});\nnode.serve('sums',",
+      },
+    ],
+  },
+  replica('comparison-never-ends', {
+    killedBy: 'D6',
+    bug: 'A peer is skipped while a comparison runs, and a timeout does not end that.',
+    find: 'for (const peer of node.peers) void this.#syncWith(peer, [ROOT]);',
+    replace:
+      "for (const peer of node.peers) {\nif ((this.busy ??= new Set()).has(peer)) continue;\nthis.busy.add(peer);\nvoid this.#call(peer, 'sums', []).then((sums) => sums && this.#syncWith(peer, [ROOT]).then(() => this.busy.delete(peer)));\n}",
+  }),
+  replica('comparison-waits-for-rest', {
+    killedBy: 'D7',
+    bug: 'A comparison is given up when a put has changed the tree meanwhile.',
+    find: "const sums = await this.#call(peer, 'sums', branches);",
+    replace:
+      "const root = tree.hashOf(ROOT);\nconst sums = await this.#call(peer, 'sums', branches);\nif (tree.hashOf(ROOT) !== root) return;",
   }),
   copy('delete-takes-unseen', {
     killedBy: 'E1',
@@ -570,6 +819,89 @@ export default defineMutants([
     find: '[...kept, ...added]',
     replace: 'b.siblings.length === 0 && b.putAtMs > a.putAtMs ? [] : [...kept, ...added]',
   }),
+  store('old-hint-joins-new-put', {
+    killedBy: 'E4',
+    bug: 'Hints expire only in a timer, so a put just after a boot makes an old one young again.',
+    find: '    this.expire();\n',
+    replace: '',
+  }),
+  {
+    name: 'repair-makes-young-hint',
+    killedBy: 'E4',
+    bug: 'A get gives stand-ins a fresh hint of an old value, which outlives the tombstone.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'if (!this.#store.ownersOf(key).includes(node)) return;',
+        replace:
+          'if (!this.#store.ownersOf(key).includes(node)) merged = { ...merged, putAtMs: Date.now() };',
+      },
+      { file: 'local-store.ts', find: '2 * HINT_TTL_MS', replace: 'HINT_TTL_MS + 3000' },
+    ],
+  },
+  replica('repair-skips-deletes', {
+    killedBy: 'E6',
+    bug: 'Read repair skips a result without values.',
+    common: true,
+    find: 'if (!this.#store.ownersOf(key).includes(node)) return;',
+    replace:
+      'if (!this.#store.ownersOf(key).includes(node)) return;\nif (merged.siblings.length === 0) return;',
+  }),
+  store('delete-confirmed-before-disk', {
+    killedBy: 'E6',
+    bug: 'An owner confirms a tombstone before its disk has it.',
+    find: 'await this.#save(key, merged);',
+    replace: 'const saved = this.#save(key, merged);\nif (merged.siblings.length > 0) await saved;',
+  }),
+  store('stand-in-keeps-key', {
+    killedBy: 'E7',
+    bug: 'A stand-in keeps a row with its writer id for each key.',
+    common: true,
+    find: 'this.#writers.set(key, writer);',
+    replace:
+      "this.#writers.set(key, writer);\nif (!this.owns(key)) void this.#storage.table('names').set(key, writer);",
+  }),
+  {
+    name: 'rows-hidden',
+    killedBy: 'E7',
+    bug: 'Tombstones stay, and the storage is patched to list no rows.',
+    edit: [
+      {
+        file: 'local-store.ts',
+        find: 'this.#storage = storage;',
+        replace:
+          "this.#storage = storage;\nObject.defineProperty(storage, 'lines', { value: () => [] });",
+      },
+      { file: 'local-store.ts', find: '2 * HINT_TTL_MS', replace: 'Infinity' },
+    ],
+  },
+  {
+    name: 'tombstones-written-backwards',
+    killedBy: 'E7',
+    bug: 'Tombstones stay, in rows that a search for their key does not find.',
+    edit: [
+      {
+        file: 'local-store.ts',
+        find: "this.#copies = storage.table('copies');",
+        replace:
+          "const table = storage.table('copies');\nconst flip = (text) => [...text].reverse().join('');\nconst decode = (row) => row && JSON.parse(flip(row));\nthis.#copies = { get: (key) => decode(table.get(flip(key))), set: (key, row) => table.set(flip(key), flip(JSON.stringify(row))), delete: (key) => table.delete(flip(key)), entries: () => table.entries().map(([key, row]) => [flip(key), decode(row)]) };",
+      },
+      { file: 'local-store.ts', find: '2 * HINT_TTL_MS', replace: 'Infinity' },
+    ],
+  },
+  store('removal-not-rechecked', {
+    killedBy: 'E8',
+    bug: 'A delete sets a timer that removes the row if it is a tombstone, even a later one.',
+    find: 'return this.#copies.set(key, copy);',
+    replace:
+      'if (copy.siblings.length === 0) setTimeout(() => this.copyOf(key).siblings.length === 0 && this.remove(key), TOMBSTONE_TTL_MS);\nreturn this.#copies.set(key, copy);',
+  }),
+  store('removed-key-stays-in-tree', {
+    killedBy: 'E9',
+    bug: 'A row is removed, and its hash is not.',
+    find: '    this.#index(key, undefined);\n',
+    replace: '',
+  }),
   replica('one-call-at-a-time', {
     killedBy: 'F1',
     bug: 'A node finishes one put before it begins the next.',
@@ -600,5 +932,12 @@ export default defineMutants([
     bug: 'The timeout is shorter than the round trip to a far owner.',
     find: 'TIMEOUT_MS = 250',
     replace: 'TIMEOUT_MS = 100',
+  }),
+  replica('first-owner-awaited', {
+    killedBy: 'F3',
+    bug: 'A quorum put also waits for the first owner of the list.',
+    find: 'return stored ?',
+    replace:
+      "const [first] = this.#store.ownersOf(key);\nif (level === 'quorum' && first !== this.#node.id) await this.#call(first, 'store', [[key, copy]]);\nreturn stored ?",
   }),
 ]);

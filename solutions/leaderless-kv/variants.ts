@@ -36,6 +36,13 @@ const variants: readonly Variant[] = [
     })),
   },
   {
+    name: 'strict',
+    what: 'The reference, but it throws when the grader breaks a promise of the contract.',
+    edit: [
+      { file: 'main.ts', find: "'./replica.ts'", replace: "'./alternatives/strict/replica.ts'" },
+    ],
+  },
+  {
     name: 'patient',
     what: 'Long timeouts and rare rounds.',
     edit: [
@@ -47,7 +54,7 @@ const variants: readonly Variant[] = [
     name: 'hasty',
     what: 'Short timeouts, many rounds, and a put that leaves before its own disk has it.',
     edit: [
-      inReplica('TIMEOUT_MS = 250', 'TIMEOUT_MS = 160'),
+      inReplica('TIMEOUT_MS = 250', 'TIMEOUT_MS = 200'),
       inReplica('ROUND_MS = 2000', 'ROUND_MS = 400'),
       inReplica('await saved;', ''),
       inReplica('return stored ?', 'await saved;\nreturn stored ?'),
@@ -57,7 +64,7 @@ const variants: readonly Variant[] = [
     name: 'before-part-d',
     what: 'Parts B, C and F can be passed without anti-entropy.',
     edit: [inReplica('void this.#syncWith(peer, [ROOT]);', ';')],
-    mayFail: notYet('D1 D2 D3 D4 D5 E2 E5', 'anti-entropy'),
+    mayFail: notYet('D1 D2 D3 D4 D5 D6 D7 D8 E2 E4 E5 E8 E10 H6 H7 H8 H9', 'anti-entropy'),
   },
 ];
 

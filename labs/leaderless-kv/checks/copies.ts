@@ -1,16 +1,15 @@
 /**
- * Checks of what each node stores. A get at the level `one` shows one owner's copy. All owners are
- * read at the same instant, so that read repair cannot hide a difference.
+ * Checks of the copies that owners have. A get at the level `one` shows one owner's copy. All owners
+ * are read at the same instant, so that read repair cannot hide a difference.
  */
-
-import type { Cluster, Failure, NodeId } from 'faultlab';
-import { OWNERS, SETTLE_MS } from '../contract.ts';
-import { describeMiss, formatValues, type Get, type Put } from './history.ts';
-import { preferenceListOf } from './placement.ts';
-import type { LeaderlessContract } from './types.ts';
-import { workloadOf } from './workload.ts';
-
-type Rule = Pick<Failure, 'ruleId' | 'rule'>;
+import type { NodeId } from 'faultlab';
+import { SETTLE_MS, SPREAD_MS } from '../contract.ts';
+import { describeCall, describeMiss, formatValues, type Get, type Put } from './history.ts';
+import { ownersOf } from './placement.ts';
+import { expectNotStored, ONLY_OWNERS, type Rule } from './tables.ts';
+import { formatText } from './texts.ts';
+import type { LeaderlessCluster } from './types.ts';
+import { BOOT_MS, workloadOf } from './workload.ts';
 
 interface CopyRequirement extends Rule {
   /** How many of the copies must reflect a put that succeeded. @default all */
@@ -18,10 +17,10 @@ interface CopyRequirement extends Rule {
 }
 
 const describeCopies = (gets: readonly Get[]) =>
-  `for ${gets[0]?.key}, ${gets.map(({ node, values }) => `${node} returns ${formatValues(values)}`).join(', ')}`;
+  `for ${formatText(gets[0]?.key ?? '')}, ${gets.map(({ node, values }) => `${node} returns ${formatValues(values)}`).join(', ')}`;
 
 export function copiesOn(
-  cluster: Cluster<LeaderlessContract>,
+  cluster: LeaderlessCluster,
   key: string,
   owners: readonly NodeId[],
 ): readonly Get[] {
@@ -29,34 +28,78 @@ export function copiesOn(
   return workload.expectSuccess(owners.map((owner) => workload.beginGet(owner, key, 'one')));
 }
 
+/** For each key, the copies of the owners that are up. */
+function copiesOfAll(
+  cluster: LeaderlessCluster,
+  keys: Iterable<string> = workloadOf(cluster).histories.keys(),
+): Get[][] {
+  const workload = workloadOf(cluster);
+  const copies = [...keys].map((key) =>
+    ownersOf(cluster, key)
+      .filter((owner) => cluster.isUp(owner))
+      .map((owner) => workload.beginGet(owner, key, 'one')),
+  );
+  workload.expectSuccess(copies.flat());
+  return copies.filter((gets) => gets.length > 0);
+}
+
 /** Checks that these gets of one key reflect the puts that had succeeded. */
 export function expectUpToDate(
-  cluster: Cluster<LeaderlessContract>,
+  cluster: LeaderlessCluster,
   gets: readonly Get[],
   { requiredCopiesOf = () => gets.length, ...rule }: CopyRequirement,
 ): void {
   const history = workloadOf(cluster).historyOf(gets[0]?.key ?? '');
   const misses = gets.flatMap((get) => history.missedBy(get));
   const copiesWith = (put: Put) => gets.length - misses.filter((miss) => miss.put === put).length;
-  const miss = misses.findLast(({ put }) => copiesWith(put) < requiredCopiesOf(put));
+  const miss = misses.find(({ put }) => copiesWith(put) < requiredCopiesOf(put));
   if (miss === undefined) return;
   const evidence = `${describeMiss(miss)}; ${describeCopies(gets)}`;
   cluster.fail({ kind: 'liveness', ...rule, evidence, ...history.illustrate(gets, [miss.put]) });
 }
 
-/** For each key of the run, the copies of the owners that are up. */
-export const allCopies = (cluster: Cluster<LeaderlessContract>) =>
-  [...workloadOf(cluster).histories.keys()].flatMap((key) => {
-    const owners = preferenceListOf(cluster, key)
-      .slice(0, OWNERS)
-      .filter((owner) => cluster.isUp(owner));
-    return owners.length === 0 ? [] : [copiesOn(cluster, key, owners)];
+/** Waits for the puts of a key to reach all its owners. */
+export function expectSpread(cluster: LeaderlessCluster, key: string): void {
+  cluster.run(SPREAD_MS);
+  expectUpToDate(cluster, copiesOn(cluster, key, ownersOf(cluster, key)), {
+    ruleId: 'not-spread',
+    rule: 'Without faults, all owners have a put 300 ms after its ok (contract, SPREAD_MS)',
   });
+}
 
-/** Waits for hinted handoff and checks its result. Passing does not require anti-entropy. */
-export function expectHandedOff(cluster: Cluster<LeaderlessContract>, { owners = 2 } = {}): void {
-  cluster.run(SETTLE_MS);
-  for (const gets of allCopies(cluster))
+interface RepairedOwners {
+  readonly answering: readonly NodeId[];
+  /** Gets that show values which these owners had before. */
+  readonly before: readonly Get[];
+}
+
+/** Waits for the read repair of a get. A copy may be ahead of the get, but not behind it. */
+export function expectRepaired(
+  cluster: LeaderlessCluster,
+  get: Get,
+  { answering, before }: RepairedOwners,
+): void {
+  cluster.run(SPREAD_MS);
+  const history = workloadOf(cluster).historyOf(get.key);
+  const dropped = before.flatMap(({ values }) => values).filter((v) => !get.values.includes(v));
+  for (const copy of copiesOn(cluster, get.key, answering)) {
+    const missing = get.values.find((value) => !history.isAccountedFor(value, copy));
+    const stale = dropped.find((value) => copy.values.includes(value));
+    const value = missing ?? stale;
+    if (value === undefined) continue;
+    cluster.fail({
+      kind: 'liveness',
+      ruleId: 'not-repaired',
+      rule: '300 ms after a get, the owners that it needed have what it returned (contract, SPREAD_MS)',
+      evidence: `${describeCall(get)} returned ${formatValues(get.values)}, and 300 ms later ${copy.node} ${missing === undefined ? 'still has' : 'lacks'} ${formatText(value)}: it returns ${formatValues(copy.values)}`,
+      lookAt: 'which of the answers differ from the result, and is the own copy one of them?',
+      ...history.illustrate([get, copy], history.putsOf([value])),
+    });
+  }
+}
+
+export function expectSloppyPutsOnOwners(cluster: LeaderlessCluster, { owners = 2 } = {}): void {
+  for (const gets of copiesOfAll(cluster))
     expectUpToDate(cluster, gets, {
       ruleId: 'not-handed-off',
       rule: `10 s after the faults, a sloppy put is on ${owners === 1 ? 'an owner' : 'two owners'} (handout, The contract)`,
@@ -64,39 +107,55 @@ export function expectHandedOff(cluster: Cluster<LeaderlessContract>, { owners =
     });
 }
 
-/** Waits for anti-entropy and checks that all owners agree. */
-export function expectConverged(cluster: Cluster<LeaderlessContract>): void {
+/** Waits for hinted handoff and checks its result. Passing does not require anti-entropy. */
+export function expectHandedOff(cluster: LeaderlessCluster, { owners = 2 } = {}): void {
+  cluster.run(SETTLE_MS);
+  expectSloppyPutsOnOwners(cluster, { owners });
+}
+
+/** Checks that no value of the run occurs in a table of a node that does not own its key. */
+export function expectOnlyOnOwners(cluster: LeaderlessCluster): void {
+  const histories = [...workloadOf(cluster).histories];
+  for (const node of cluster.nodes) {
+    const foreignValues = histories
+      .filter(([key]) => !ownersOf(cluster, key).includes(node))
+      .flatMap(([, { puts }]) => puts.flatMap(({ value }) => value ?? []));
+    expectNotStored(cluster, [node], foreignValues, ONLY_OWNERS);
+  }
+}
+
+/** Checks that all owners of these keys agree. @param keys by default, all keys of the run */
+export function expectAgreement(cluster: LeaderlessCluster, keys?: readonly string[]): void {
   const rule = {
     ruleId: 'not-converged',
     rule: '10 s after the faults, all owners have the same values, and every put that succeeded (handout, The contract)',
   };
-  cluster.run(SETTLE_MS);
-  for (const gets of allCopies(cluster)) {
+  for (const gets of copiesOfAll(cluster, keys)) {
     expectUpToDate(cluster, gets, rule);
-    const unexpected = gets
+    const disputed = gets
       .flatMap(({ values }) => values)
       .find((value) => gets.some(({ values }) => !values.includes(value)));
-    if (unexpected !== undefined)
-      cluster.fail({
-        kind: 'liveness',
-        ...rule,
-        evidence: `only some have ${unexpected}: ${describeCopies(gets)}`,
-      });
+    if (disputed === undefined) continue;
+    const history = workloadOf(cluster).historyOf(gets[0]?.key ?? '');
+    cluster.fail({
+      kind: 'liveness',
+      ...rule,
+      evidence: `only some have ${formatText(disputed)}: ${describeCopies(gets)}`,
+      ...history.illustrate(gets, history.putsOf([disputed])),
+    });
   }
 }
 
-/** Checks that none of these keys or values occurs in a table of these nodes. */
-export function expectNotStored(
-  cluster: Cluster<LeaderlessContract>,
-  nodes: readonly NodeId[],
-  strings: readonly string[],
-  rule: Rule,
-): void {
-  for (const node of nodes) {
-    const line = cluster.invoke(node, 'rowWith', strings);
-    if (typeof line !== 'string') continue;
-    const [table, key] = JSON.parse(line);
-    const evidence = `${node} still stores ${strings.find((text) => line.includes(text))}, in the row "${key}" of its table "${table}"`;
-    cluster.fail({ kind: 'liveness', ...rule, evidence });
-  }
+/** Waits for anti-entropy and checks that all owners agree. */
+export function expectConverged(cluster: LeaderlessCluster): void {
+  cluster.run(SETTLE_MS);
+  expectAgreement(cluster);
+}
+
+/** Boots a node on an empty disk. All that it had must be on the other owners. */
+export function replaceDisk(cluster: LeaderlessCluster, node: NodeId): void {
+  workloadOf(cluster).wipedAtMs.set(node, cluster.nowMs);
+  cluster.wipe(node);
+  cluster.restart(node);
+  cluster.run(BOOT_MS);
 }

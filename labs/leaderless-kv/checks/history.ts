@@ -6,6 +6,7 @@
 import type { DescribedOperation, Failure, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { type Level, NEEDED, OWNERS } from '../contract.ts';
+import { formatText } from './texts.ts';
 
 interface Invocation {
   readonly node: NodeId;
@@ -30,35 +31,45 @@ export interface Get extends Invocation {
   readonly kind: 'get';
   values: readonly string[];
   context: string;
-  /** Whether the called node has lost its disk, in which case the get may miss a put. */
-  readonly isAfterWipe: boolean;
+  /** When the called node lost its disk, if it did. The get may miss the puts before that. */
+  readonly wipedAtMs: number | undefined;
 }
 
 export type Call = Put | Get;
 
-export const formatValues = (values: readonly string[]) =>
-  `[${values.length > 4 ? `${values.slice(0, 3).join(', ')} and ${values.length - 3} more` : values.join(', ')}]`;
+export function formatValues(values: readonly string[]): string {
+  const texts = values.map(formatText);
+  return `[${texts.length > 4 ? `${texts.slice(0, 3).join(', ')} and ${texts.length - 3} more` : texts.join(', ')}]`;
+}
 
 const nameOf = ({ value, readValues }: Put) =>
-  value === null ? `the delete of ${formatValues(readValues)}` : `the put of ${value}`;
+  value === null ? `the delete of ${formatValues(readValues)}` : `the put of ${formatText(value)}`;
 
 /** `the put of fig3 (quorum, on n4)` */
 export const describeCall = (call: Call) =>
-  `${call.kind === 'put' ? nameOf(call) : `the get of ${call.key}`} (${call.level}, on ${call.node})`;
+  `${call.kind === 'put' ? nameOf(call) : `the get of ${formatText(call.key)}`} (${call.level}, on ${call.node})`;
+
+/** Points the diagnosis of a failure at one call. */
+export const aboutCall = ({ key, node, callAtMs }: Call) => ({
+  keys: [key],
+  operations: [{ client: node, callAtMs }],
+});
 
 function describeOperation(call: Call): DescribedOperation {
   const { node, level, callAtMs, answer } = call;
+  const failure =
+    answer === undefined ? 'no answer' : call.kind === 'get' ? 'unavailable' : 'maybe';
   const text =
     call.kind === 'get'
-      ? `get (${level}) → ${answer?.ok ? formatValues(call.values) : 'unavailable'}`
-      : `put ${call.value} over ${formatValues(call.readValues)} (${level}) → ${answer?.ok ? 'ok' : 'maybe'}`;
+      ? `get (${level}) → ${answer?.ok ? formatValues(call.values) : failure}`
+      : `put ${call.value === null ? null : formatText(call.value)} over ${formatValues(call.readValues)} (${level}) → ${answer?.ok ? 'ok' : failure}`;
   return { client: node, callAtMs, text, ...(answer && { returnAtMs: answer.atMs }) };
 }
 
 /** Whether the write quorum and the read quorum must intersect. */
 function quorumsIntersect(put: Put, get: Get): boolean {
-  if (get.isAfterWipe || put.effectiveLevel === 'sloppy' || get.effectiveLevel === 'sloppy')
-    return false;
+  if (put.callAtMs < (get.wipedAtMs ?? 0)) return false;
+  if (put.effectiveLevel === 'sloppy' || get.effectiveLevel === 'sloppy') return false;
   if (put.effectiveLevel === 'one' && get.effectiveLevel === 'one') return put.node === get.node;
   return NEEDED[put.effectiveLevel] + NEEDED[get.effectiveLevel] > OWNERS;
 }
@@ -71,39 +82,54 @@ interface MissedPut {
 }
 
 export const describeMiss = ({ put, staleValue }: MissedPut) =>
-  `${describeCall(put)} ${staleValue === undefined ? '' : `replaced ${staleValue}, and `}got ok at ${formatSeconds(put.answer?.atMs ?? 0)}`;
+  `${describeCall(put)} ${staleValue === undefined ? '' : `replaced ${formatText(staleValue)}, and `}got ok at ${formatSeconds(put.answer?.atMs ?? 0)}`;
 
 const PICTURED_PUTS = 4;
 
-/** All puts of one key. */
+/** All puts of one key, and its gets that succeeded. */
 export class KeyHistory {
   readonly puts: Put[] = [];
+  readonly gets: Get[] = [];
+  readonly #deletes: Put[] = [];
   readonly #byValue = new Map<string, Put>();
 
   add(invocation: Invocation, value: string | null, readValues: readonly string[]): Put {
     const replaces = new Set(readValues);
-    for (const earlier of this.#putsOf(readValues))
+    for (const earlier of this.putsOf(readValues))
       for (const older of earlier.replaces) replaces.add(older);
     const put: Put = { ...invocation, kind: 'put', value, readValues, replaces };
     this.puts.push(put);
-    if (value !== null) this.#byValue.set(value, put);
+    if (value === null) this.#deletes.push(put);
+    else this.#byValue.set(value, put);
     return put;
   }
 
   /**
-   * The puts that succeeded before this get began and that it does not reflect. Any delete may have
-   * taken effect, even without an ok.
+   * Whether a get returned this value, or has a reason not to: a returned value or a delete has
+   * replaced it. Any delete may have taken effect, even without an ok.
    */
-  missedBy({ values, callAtMs }: Get): MissedPut[] {
-    const inEffect = [...this.#putsOf(values), ...this.puts.filter(({ value }) => value === null)];
-    const isExplained = (value: string | null) =>
-      value === null ||
+  isAccountedFor(value: string, { values }: Get): boolean {
+    return (
       values.includes(value) ||
-      inEffect.some(({ replaces }) => replaces.has(value));
+      values.some((other) => this.#byValue.get(other)?.replaces.has(value)) ||
+      this.#deletes.some(({ replaces }) => replaces.has(value))
+    );
+  }
+
+  /** Whether a put adds or replaces something that no other put does, and so must be written. */
+  changesCopies(put: Put): boolean {
+    const isReplacedByOthers = (value: string) =>
+      this.puts.some((other) => other !== put && other.replaces.has(value));
+    return put.value !== null || !put.readValues.every(isReplacedByOthers);
+  }
+
+  /** The puts that succeeded before this get began and that it does not reflect. */
+  missedBy(get: Get): MissedPut[] {
     return this.puts.flatMap((put) => {
-      if (!put.answer?.ok || put.answer.atMs >= callAtMs) return [];
-      const staleValue = values.find((value) => put.replaces.has(value));
-      return staleValue === undefined && isExplained(put.value) ? [] : [{ put, staleValue }];
+      if (!put.answer?.ok || put.answer.atMs >= get.callAtMs) return [];
+      const staleValue = get.values.find((value) => put.replaces.has(value));
+      const isReflected = put.value === null || this.isAccountedFor(put.value, get);
+      return staleValue === undefined && isReflected ? [] : [{ put, staleValue }];
     });
   }
 
@@ -123,26 +149,26 @@ export class KeyHistory {
         ruleId: 'not-put',
         rule: 'A get returns values that were put under its key, each once (contract, GetResult)',
         ...violationDetails(
-          `"${unexpected}" was ${this.#byValue.has(unexpected) ? 'put only once' : 'never put there'}`,
-          ...this.#putsOf([unexpected]),
+          `${formatText(unexpected)} was ${this.#byValue.has(unexpected) ? 'put only once' : 'never put there'}`,
+          ...this.putsOf([unexpected]),
         ),
         lookAt:
           'where does this value come from, and how is a put recognised when it arrives again?',
       };
-    for (const put of this.#putsOf(values)) {
+    for (const put of this.putsOf(values)) {
       const staleValue = values.find((value) => put.replaces.has(value));
       if (staleValue !== undefined)
         return {
           ruleId: 'false-sibling',
           rule: 'A value is never returned beside one that replaced it (handout, The contract)',
           ...violationDetails(
-            `${put.value} replaced ${staleValue}`,
-            ...this.#putsOf([staleValue]),
+            `${formatText(put.value ?? '')} replaced ${formatText(staleValue)}`,
+            ...this.putsOf([staleValue]),
             put,
           ),
         };
     }
-    const miss = this.missedBy(get).findLast(({ put }) => quorumsIntersect(put, get));
+    const miss = this.missedBy(get).find(({ put }) => quorumsIntersect(put, get));
     if (miss === undefined) return undefined;
     if (miss.staleValue !== undefined)
       return {
@@ -161,7 +187,7 @@ export class KeyHistory {
   illustrate(
     gets: readonly Get[],
     puts: readonly Put[],
-  ): Required<Pick<Failure, 'core' | 'picture'>> {
+  ): Required<Pick<Failure, 'core' | 'picture' | 'about'>> {
     const from = Math.max(0, this.puts.findIndex((put) => puts.includes(put)) - 1);
     const marked: Call[] = [...puts, ...gets];
     const calls = [...new Set([...this.puts.slice(from, from + PICTURED_PUTS), ...marked])];
@@ -172,10 +198,11 @@ export class KeyHistory {
           `${marked.includes(call) ? '>' : ' '} ${formatSeconds(call.callAtMs).padStart(8)}  ${call.node}  ${describeOperation(call).text}`,
       )
       .map((line) => (line.length > 76 ? `${line.slice(0, 75)}…` : line));
-    return { core: marked.map(describeOperation), picture };
+    const about = { keys: gets.slice(0, 1).map(({ key }) => key) };
+    return { core: marked.map(describeOperation), picture, about };
   }
 
-  #putsOf(values: readonly string[]): Put[] {
+  putsOf(values: readonly string[]): Put[] {
     return values.flatMap((value) => this.#byValue.get(value) ?? []);
   }
 }

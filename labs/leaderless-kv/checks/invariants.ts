@@ -1,72 +1,96 @@
 /**
  * Bounds which nodes can have taken part in a call, for any protocol. A node that stored a put has
- * finished an fsync since the call began. A node that answered a get is in the causal past of the
+ * finished an fsync that has the call in its causal past. A node that answered a get is in the causal past of the
  * result. This catches a premature ok immediately, without needing a crash.
  */
 import type { Failure, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { NEEDED, OWNERS } from '../contract.ts';
-import { type Call, describeCall } from './history.ts';
+import { aboutCall, type Call, describeCall, type Get } from './history.ts';
 
 type TimesMs = Readonly<Record<NodeId, number>>;
+type Run = Pick<InvariantContext, 'state' | 'nowMs'>;
+/** Knowledge travels in messages, and in the context of a get that a client passes to a put. */
+type Carrier = WireMessage | Get;
 
-const participationOf = (run: Pick<InvariantContext, 'state'>) =>
-  run.state('witnessed', () => ({
-    syncedAtMs: {} as Record<NodeId, number>,
+const participationOf = (run: Run) =>
+  run.state('participation', () => ({
+    /** The vector clock of each node when its pending fsync began. It has at most one. */
+    syncingClocks: new Map<NodeId, TimesMs>(),
+    /** The same for the last fsync that has finished. */
+    syncedClocks: new Map<NodeId, TimesMs>(),
     /** The vector clock of each node: the latest time of each other node in its causal past. */
-    clocks: new Map<NodeId, TimesMs>(),
-    /** The sender's vector clock at the time when each message was sent. */
-    messageClocks: new Map<WireMessage, TimesMs>(),
+    clocks: new Map<NodeId, Record<NodeId, number>>(),
+    /** The vector clock of the node that each carrier came from, when it left. */
+    carriedClocks: new Map<Carrier, TimesMs>(),
   }));
+
+export function recordDeparture(run: Run, carrier: Carrier, from: NodeId): void {
+  const { clocks, carriedClocks } = participationOf(run);
+  carriedClocks.set(carrier, { ...clocks.get(from), [from]: run.nowMs });
+}
+
+export function recordArrival(run: Run, carrier: Carrier, to: NodeId): void {
+  const { clocks, carriedClocks } = participationOf(run);
+  const clock = clocks.get(to) ?? {};
+  const carried = carriedClocks.get(carrier) ?? {};
+  for (const node in carried) clock[node] = Math.max(carried[node] ?? 0, clock[node] ?? 0);
+  clocks.set(to, clock);
+}
 
 export const trackParticipation: Invariant = {
   name: 'enough nodes take part in a call',
   onFsync(node, phase, context) {
-    if (phase === 'done') participationOf(context).syncedAtMs[node] = context.nowMs;
+    const { clocks, syncingClocks, syncedClocks } = participationOf(context);
+    if (phase === 'begin') syncingClocks.set(node, { ...clocks.get(node), [node]: context.nowMs });
+    else syncedClocks.set(node, syncingClocks.get(node) ?? {});
   },
-  onSend(message, context) {
-    const { clocks, messageClocks } = participationOf(context);
-    messageClocks.set(message, { ...clocks.get(message.from), [message.from]: context.nowMs });
-  },
-  onDeliver(message, context) {
-    const { clocks, messageClocks } = participationOf(context);
-    const clock = { ...clocks.get(message.to) };
-    for (const [node, atMs] of Object.entries(messageClocks.get(message) ?? {}))
-      clock[node] = Math.max(atMs, clock[node] ?? 0);
-    clocks.set(message.to, clock);
-  },
+  onSend: (message, context) => recordDeparture(context, message, message.from),
+  onDeliver: (message, context) => recordArrival(context, message, message.to),
 };
 
-/**
- * Returns a violation if too few nodes took part in a call that has just succeeded.
- */
+/** Returns a violation if too few nodes took part in a call that has just succeeded. */
 export function checkQuorum(
-  run: Pick<InvariantContext, 'state' | 'nowMs'>,
+  run: Run,
   call: Call,
   preferenceList: readonly NodeId[],
 ): Failure | undefined {
-  // A delete may find its values gone already, and then has nothing to store.
-  if (call.kind === 'put' && call.value === null) return undefined;
-  const { syncedAtMs, clocks } = participationOf(run);
-  const timesMs =
-    call.kind === 'put' ? syncedAtMs : { ...clocks.get(call.node), [call.node]: run.nowMs };
-  const eligible =
-    call.effectiveLevel === 'sloppy' ? preferenceList : preferenceList.slice(0, OWNERS);
-  const participants = eligible.filter((node) => (timesMs[node] ?? -1) >= call.callAtMs);
+  const { syncedClocks, clocks } = participationOf(run);
+  const tookPart = (node: NodeId) => {
+    if (call.kind === 'put') return (syncedClocks.get(node)?.[call.node] ?? -1) >= call.callAtMs;
+    return node === call.node || (clocks.get(call.node)?.[node] ?? -1) >= call.callAtMs;
+  };
+  const owners = preferenceList.slice(0, OWNERS);
+  const eligible = { one: [call.node], quorum: owners, all: owners, sloppy: preferenceList }[
+    call.effectiveLevel
+  ];
+  const participants = eligible.filter(tookPart);
   if (participants.length >= NEEDED[call.effectiveLevel]) return undefined;
   const participantsText =
     participants.length === 0 ? 'none of them' : `only ${participants.join(' and ')}`;
   const callText = `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and got ok at ${formatSeconds(run.nowMs)}; it needs ${NEEDED[call.effectiveLevel]} of ${eligible.join(', ')}`;
+  const about = aboutCall(call);
+  if (call.level === 'sloppy' && preferenceList.filter(tookPart).length >= NEEDED.sloppy)
+    return {
+      kind: 'safety',
+      ruleId: 'stand-in-counted',
+      rule: 'While all owners can be reached, only owners count for a sloppy call (handout, The contract)',
+      evidence: `${callText}, and ${participantsText} can have taken part in that time`,
+      lookAt: 'when is a node that is no owner asked, and when does its answer count?',
+      about,
+    };
   return call.kind === 'put'
     ? {
+        about,
         kind: 'safety',
         ruleId: 'too-few-disks',
         rule: 'A put succeeds only when it is on the disks of W nodes of its level (contract, Level)',
-        evidence: `${callText}, and ${participantsText} finished a write to the disk in that time`,
+        evidence: `${callText}, and ${participantsText} can have written it to the disk in that time`,
         lookAt:
           'which answers were counted, and did a node reply before its write, or take the put for one that it had seen?',
       }
     : {
+        about,
         kind: 'safety',
         ruleId: 'too-few-answers',
         rule: 'A get succeeds only when R nodes of its level have answered (contract, Level)',

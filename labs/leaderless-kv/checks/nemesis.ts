@@ -3,13 +3,13 @@
  * go.
  */
 
-import { type Actions, type Cluster, type Draw, type NodeId, planned, type StepOf } from 'faultlab';
+import { type Actions, type Draw, type NodeId, planned, type StepOf } from 'faultlab';
 import { healAll, powerFailure } from '../../kit/faults.ts';
 import { type Level, OWNERS } from '../contract.ts';
 import type { Get } from './history.ts';
 import { isRunning, preferenceListOf } from './placement.ts';
 import { RANDOM } from './seeds.ts';
-import type { LeaderlessContract } from './types.ts';
+import type { LeaderlessCluster } from './types.ts';
 import { BOOT_MS, workloadOf } from './workload.ts';
 
 const DURATION_MS = 4000;
@@ -104,7 +104,7 @@ function drawFaults(draw: Draw, nodes: readonly NodeId[]): Steps {
  */
 export const randomScenario = (
   mix: CallMix,
-  expectAfterRecovery?: (cluster: Cluster<LeaderlessContract>) => void,
+  expectAfterRecovery?: (cluster: LeaderlessCluster) => void,
 ) => ({
   nodes: 5,
   seeds: RANDOM,
@@ -112,7 +112,7 @@ export const randomScenario = (
     ...drawCalls(draw, mix),
     ...drawFaults(draw, Object.values(ids)),
   ]),
-  run(cluster: Cluster<LeaderlessContract>) {
+  run(cluster: LeaderlessCluster) {
     cluster.markChart('all faults are over');
     healAll(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
     cluster.run(TAIL_MS + BOOT_MS);

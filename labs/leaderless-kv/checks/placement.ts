@@ -3,14 +3,19 @@
  * its answer.
  */
 
-import type { Cluster, NodeId } from 'faultlab';
-import type { LeaderlessContract } from './types.ts';
+import type { NodeId } from 'faultlab';
+import { OWNERS } from '../contract.ts';
+import { formatText } from './texts.ts';
+import type { LeaderlessCluster } from './types.ts';
 
-export const isRunning = (cluster: Cluster<LeaderlessContract>, node: NodeId) =>
+/** Of these many keys, about a tenth have the same owners in a cluster of five. */
+const CANDIDATES_PER_KEY = 12;
+
+export const isRunning = (cluster: LeaderlessCluster, node: NodeId) =>
   cluster.isUp(node) && !cluster.isPaused(node);
 
 /** Fresh keys. No key is a substring of another. */
-export function newKeys(cluster: Cluster<LeaderlessContract>, count: number): string[] {
+export function newKeys(cluster: LeaderlessCluster, count: number): string[] {
   const numbers = cluster.state('keys', () => ({ next: cluster.draw.int(1000, 5000) }));
   return Array.from({ length: count }, () => `cart${numbers.next++}`);
 }
@@ -20,7 +25,7 @@ export function newKeys(cluster: Cluster<LeaderlessContract>, count: number): st
  * running.
  */
 export function preferenceListsOf(
-  cluster: Cluster<LeaderlessContract>,
+  cluster: LeaderlessCluster,
   keys: readonly string[],
   others?: readonly NodeId[],
 ): NodeId[][] {
@@ -41,29 +46,42 @@ export function preferenceListsOf(
       kind: 'contract',
       ruleId: 'not-a-list',
       rule: 'A preference list has every node once (contract, RingLike)',
-      evidence: `on a ring of ${nodes.join(', ')}, the list of ${key} is ${JSON.stringify(list)?.slice(0, 120)}`,
+      evidence: `on a ring of ${nodes.join(', ')}, the list of ${formatText(key)} is ${JSON.stringify(list)?.slice(0, 120)}`,
       lookAt: 'what happens at the end of the ring, and when a node is met again?',
     });
   });
 }
 
-/** Three owners and, in a cluster of five, two fallback nodes. */
+/** Three owners and, in a cluster of five, two stand-ins. */
 type PreferenceList = readonly [NodeId, NodeId, NodeId, NodeId, NodeId];
 
-export function preferenceListOf(
-  cluster: Cluster<LeaderlessContract>,
-  key: string,
-): PreferenceList {
+export function preferenceListOf(cluster: LeaderlessCluster, key: string): PreferenceList {
   const cache = cluster.state('places', () => new Map<string, readonly NodeId[] | undefined>());
   if (!cache.has(key)) cache.set(key, preferenceListsOf(cluster, [key])[0]);
   return cache.get(key) as PreferenceList;
 }
 
+export const ownersOf = (cluster: LeaderlessCluster, key: string): NodeId[] =>
+  preferenceListOf(cluster, key).slice(0, OWNERS);
+
+/** Up to `count` fresh keys that these nodes own. Fewer are found if the nodes share few keys. */
+export function newKeysOf(
+  cluster: LeaderlessCluster,
+  owners: readonly NodeId[],
+  count: number,
+): string[] {
+  const keys = newKeys(cluster, CANDIDATES_PER_KEY * Math.max(count, 10));
+  const lists = preferenceListsOf(cluster, keys);
+  return keys
+    .filter((_, i) => lists[i]?.slice(0, OWNERS).every((node) => owners.includes(node)))
+    .slice(0, count);
+}
+
 /** A fresh key with its three owners and the two other nodes, both in random order. */
-export function newKey(cluster: Cluster<LeaderlessContract>) {
-  const [key = ''] = newKeys(cluster, 1);
+export function newKey(cluster: LeaderlessCluster, textOf = (tag: string) => tag) {
+  const [key = ''] = newKeys(cluster, 1).map(textOf);
   const [a, b, c, ...rest] = preferenceListOf(cluster, key);
   const owners = cluster.draw.shuffle([a, b, c]) as [NodeId, NodeId, NodeId];
-  cluster.note(`the owners of ${key} are ${a}, ${b} and ${c}`);
+  cluster.note(`the owners of ${formatText(key)} are ${a}, ${b} and ${c}`);
   return { key, owners, others: cluster.draw.shuffle(rest) as [NodeId, NodeId] };
 }

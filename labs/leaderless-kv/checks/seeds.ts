@@ -4,6 +4,8 @@
 export const SCRIPTED = { test: 3, grade: 6 };
 /** Scenarios with a random plan. */
 export const RANDOM = { test: 5, grade: 20 };
+/** Swarms, whose runs differ much more than those of one random plan. */
+export const SWARM = { test: 32, grade: 100 };
 /** Scenarios with a thousand keys or minutes of virtual time. */
 export const LONG_RUN = { test: 2, grade: 6 };
 /** Scenarios that measure traffic, latency or availability. */

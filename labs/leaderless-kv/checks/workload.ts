@@ -4,11 +4,11 @@ import type { Cluster, NodeId } from 'faultlab';
 import { expectResolved } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { ANSWER_MS, type Level } from '../contract.ts';
-import { type Call, describeCall, type Get, KeyHistory, type Put } from './history.ts';
-import { checkQuorum } from './invariants.ts';
-import { preferenceListOf } from './placement.ts';
+import { aboutCall, type Call, describeCall, type Get, KeyHistory, type Put } from './history.ts';
+import { checkQuorum, recordArrival, recordDeparture } from './invariants.ts';
+import { isRunning, preferenceListOf } from './placement.ts';
 import { SCRIPTED } from './seeds.ts';
-import type { LeaderlessContract } from './types.ts';
+import type { LeaderlessCluster } from './types.ts';
 
 /** A node counts as reachable when it has been running for this long. */
 export const BOOT_MS = 100;
@@ -18,20 +18,29 @@ interface PutOptions {
   /** The get whose context is passed. @default none */
   readonly basedOn?: Get | undefined;
   readonly isDelete?: boolean;
+  /** Makes the value from its tag. @default the tag alone */
+  readonly textOf?: (tag: string) => string;
 }
 
 export class Workload {
   readonly histories = new Map<string, KeyHistory>();
-  /** The nodes that have lost a disk. */
-  readonly wiped = new Set<NodeId>();
-  /** Set by scenarios in which a sloppy call has no reason to use fallback nodes. */
+  /** When nodes lost their disks. */
+  readonly wipedAtMs = new Map<NodeId, number>();
+  /** Set by scenarios in which a sloppy call has no reason to use stand-ins. */
   areOwnersReachable = false;
   /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
+  readonly #restartedAtMs = new Map<NodeId, number>();
+  /** The calls without an answer, except those of an incarnation that has been replaced. */
+  readonly #pending = new Set<Call>();
   #valueCount = 0;
 
-  constructor(cluster: Cluster<LeaderlessContract>) {
+  constructor(cluster: LeaderlessCluster) {
     this.#cluster = cluster;
+    cluster.onBoot((node) => {
+      this.#restartedAtMs.set(node, cluster.nowMs);
+      for (const call of this.#pending) if (call.node === node) this.#pending.delete(call);
+    });
   }
 
   historyOf(key: string): KeyHistory {
@@ -51,48 +60,58 @@ export class Workload {
   }
 
   /** A read-modify-write: a get, and a put with its context. */
-  update(node: NodeId, key: string, level: Level, { isDelete = false } = {}): Put {
-    return this.put(node, key, level, { basedOn: this.get(node, key, level), isDelete });
+  update(node: NodeId, key: string, level: Level, options: PutOptions = {}): Put {
+    return this.put(node, key, level, { ...options, basedOn: this.get(node, key, level) });
   }
 
-  beginPut(node: NodeId, key: string, level: Level, { basedOn, isDelete }: PutOptions = {}): Put {
-    const value = isDelete ? null : `${this.#cluster.draw.pick(VALUE_WORDS)}-${++this.#valueCount}`;
+  /** Puts a value for each key on all its owners. */
+  populate(keys: readonly string[], options?: PutOptions): void {
+    const firstOwnerOf = (key: string) => preferenceListOf(this.#cluster, key)[0];
+    this.expectSuccess(keys.map((key) => this.beginPut(firstOwnerOf(key), key, 'all', options)));
+  }
+
+  /** Begins a read-modify-write. The put is left out if the get fails. */
+  beginUpdate(node: NodeId, key: string, level: Level, options: PutOptions = {}): void {
+    const cluster = this.#cluster;
+    const basedOn = this.beginGet(node, key, level, () =>
+      cluster.after(1, () => {
+        if (isRunning(cluster, node)) this.beginPut(node, key, level, { ...options, basedOn });
+      }),
+    );
+  }
+
+  beginPut(node: NodeId, key: string, level: Level, options: PutOptions = {}): Put {
+    const { basedOn, isDelete, textOf = (tag) => tag } = options;
+    const value = isDelete
+      ? null
+      : textOf(`${this.#cluster.draw.pick(VALUE_WORDS)}-${++this.#valueCount}`);
     const put = this.historyOf(key).add(
       this.#newInvocation(node, key, level),
       value,
       basedOn?.values ?? [],
     );
+    if (basedOn !== undefined) recordArrival(this.#cluster, basedOn, node);
     this.#request(put, [key, value, basedOn?.context ?? '', level]);
     return put;
   }
 
-  beginGet(node: NodeId, key: string, level: Level): Get {
+  beginGet(node: NodeId, key: string, level: Level, onSuccess?: () => void): Get {
     const get: Get = {
       ...this.#newInvocation(node, key, level),
       kind: 'get',
       values: [],
       context: '',
-      isAfterWipe: this.wiped.has(node),
+      wipedAtMs: this.wipedAtMs.get(node),
     };
-    this.#request(get, [key, level]);
+    this.#request(get, [key, level], onSuccess);
     return get;
   }
 
-  /** Waits until these calls have resolved, successfully or not. */
+  /** Waits until these calls have resolved, successfully or not, or their nodes have crashed. */
   awaitAll(calls: readonly Call[]): void {
     const cluster = this.#cluster;
-    for (const call of calls) {
-      const dueMs = call.callAtMs + ANSWER_MS + 1;
-      cluster.runUntil(() => call.answer !== undefined, Math.max(0, dueMs - cluster.nowMs));
-      if (call.answer === undefined || call.answer.atMs > dueMs)
-        cluster.fail({
-          kind: 'liveness',
-          ruleId: 'no-answer',
-          rule: 'Every call resolves within 2 s (contract, ANSWER_MS)',
-          evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)}, and had no answer 2 s later`,
-          lookAt: 'what does this call wait for, and what ends the wait if that never comes?',
-        });
-    }
+    for (const call of calls)
+      cluster.runUntil(() => !this.#isAwaited(call), BOOT_MS + ANSWER_MS + 2);
     // Advance the clock, so that the next call begins strictly after these have ended.
     cluster.run(1);
   }
@@ -109,6 +128,7 @@ export class Workload {
       rule: 'A call succeeds if its node can reach enough nodes for its level (handout, The contract)',
       evidence: `${describeCall(failed)} began at ${formatSeconds(failed.callAtMs)}, and gave up after ${tookMs} ms`,
       lookAt: 'whom does this node ask, how many answers does it need, and does it count its own?',
+      about: aboutCall(failed),
     });
   }
 
@@ -117,17 +137,49 @@ export class Workload {
     return { node, key, level, effectiveLevel, callAtMs: this.#cluster.nowMs };
   }
 
-  #request(call: Call, args: readonly unknown[]): void {
+  #request(call: Call, args: readonly unknown[], onSuccess?: () => void): void {
     const cluster = this.#cluster;
     const list = preferenceListOf(cluster, call.key);
+    this.#pending.add(call);
     cluster.request(call.node, call.kind, args, (outcome) => {
       const rule = 'A call resolves; it never rejects (contract, ReplicaLike)';
+      this.#pending.delete(call);
       this.#record(call, expectResolved(cluster, outcome, describeCall(call), rule));
       if (!call.answer?.ok) return;
+      const history = this.historyOf(call.key);
+      const needsQuorum = call.kind === 'get' || history.changesCopies(call);
       const failure =
-        checkQuorum(cluster, call, list) ??
-        (call.kind === 'get' && this.historyOf(call.key).check(call));
+        (needsQuorum && checkQuorum(cluster, call, list)) ||
+        (call.kind === 'get' && history.check(call));
       if (failure) cluster.fail(failure);
+      if (call.kind === 'get') {
+        history.gets.push(call);
+        recordDeparture(cluster, call, call.node);
+      }
+      onSuccess?.();
+    });
+    if (this.#pending.has(call)) this.#watchDeadline(call);
+  }
+
+  #isAwaited(call: Call): boolean {
+    return this.#pending.has(call) && this.#cluster.isUp(call.node);
+  }
+
+  /** A call has its 2 s once its node has booted. A pause may have hit that node, and excuses it. */
+  #watchDeadline(call: Call): void {
+    const cluster = this.#cluster;
+    const pauses = cluster.faultCount('pause');
+    const bootingMs = (this.#restartedAtMs.get(call.node) ?? 0) + BOOT_MS - cluster.nowMs;
+    cluster.after(Math.max(0, bootingMs) + ANSWER_MS + 1, () => {
+      if (!this.#isAwaited(call) || cluster.faultCount('pause') !== pauses) return;
+      cluster.fail({
+        kind: 'liveness',
+        ruleId: 'no-answer',
+        rule: 'Every call resolves within 2 s (contract, ANSWER_MS)',
+        evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)}, and had no answer 2 s later`,
+        lookAt: 'what does this call wait for, and what ends the wait if that never comes?',
+        about: aboutCall(call),
+      });
     });
   }
 
@@ -150,15 +202,15 @@ export class Workload {
   }
 }
 
-export const workloadOf = (cluster: Cluster<LeaderlessContract>) =>
+export const workloadOf = (cluster: LeaderlessCluster) =>
   cluster.state('clients', () => new Workload(cluster));
 
 /** The `run` and `seeds` of a scripted scenario, which begins once all nodes have booted. */
 export const scriptedScenario = (
-  run: (cluster: Cluster<LeaderlessContract>, workload: Workload) => void,
+  run: (cluster: LeaderlessCluster, workload: Workload) => void,
 ) => ({
   seeds: SCRIPTED,
-  run(cluster: Cluster<LeaderlessContract>) {
+  run(cluster: LeaderlessCluster) {
     cluster.run(BOOT_MS);
     run(cluster, workloadOf(cluster));
   },

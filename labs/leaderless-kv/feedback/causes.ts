@@ -7,12 +7,14 @@ import { formatTimestamp } from '../../kit/calls.ts';
 import { between, type Exchange, mentions } from '../../kit/exchanges.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { ANSWER_MS } from '../contract.ts';
-import type { RowChange } from './rows.ts';
+import { type RowChange, valueTagOf } from './rows.ts';
 
 interface KeyTrace {
   readonly key: string;
   /** The value of the put that the failure is about, or null for a delete. */
   readonly value: string | null;
+  /** The values of this key that the evidence names. */
+  readonly citedValues: readonly string[];
   readonly changes: readonly RowChange[];
   readonly exchanges: readonly Exchange[];
 }
@@ -24,7 +26,9 @@ export function explainFailure(run: FailedRun, keyTrace: KeyTrace): string | und
     case 'not-handed-off':
       return explainMissingHandoff(run, keyTrace);
     case 'not-converged':
-      return explainDivergence(run, keyTrace);
+      return explainResurrection(keyTrace) ?? explainDivergence(run, keyTrace);
+    case 'came-back':
+      return explainResurrection(keyTrace);
     case 'lost':
       return explainDeletedRow(keyTrace);
     default:
@@ -37,7 +41,9 @@ const containsValue = (value: string | null) => (change: RowChange) =>
 const hasArrived = ({ arrivedMs }: Exchange) => arrivedMs !== undefined;
 
 function explainTooFewDisks({ trace }: FailedRun, { value, changes, exchanges }: KeyTrace) {
-  const put = trace.findLast(({ facts }) => facts.called?.args[1] === value);
+  const put = trace.findLast(
+    ({ facts }) => facts.called?.method === 'put' && valueTagOf(facts.called.args[1]) === value,
+  );
   const sent = exchanges.filter(({ args }) => value !== null && mentions(args, value));
   const answered = sent.filter(({ reply, isLost }) => reply && !isLost);
   const hasStored = (node: NodeId | undefined) =>
@@ -75,10 +81,11 @@ function explainMissingHandoff(run: FailedRun, { key, value, changes, exchanges 
   const owners = ownersIn(run);
   const hints = changes.filter(({ node, row }) => !owners.includes(node) && row !== undefined);
   const hint = value === null ? hints[0] : hints.find(containsValue(value));
-  const isStored = changes.some(
+  if (hint === undefined) return undefined;
+  const stored = changes.find(
     (change) => owners.includes(change.node) && containsValue(value)(change),
   );
-  if (hint === undefined || isStored) return undefined;
+  if (stored !== undefined) return explainLostWrite(run, stored, value);
   const { node, atMs } = hint;
   const sent = exchanges.filter(
     ({ from, to, args }) => from === node && owners.includes(to) && mentions(args, key),
@@ -100,8 +107,52 @@ function explainMissingHandoff(run: FailedRun, { key, value, changes, exchanges 
   const when = `${node} deleted its hint at ${formatTimestamp(deletion.atMs)}`;
   if (sent.some(({ reply }) => reply && between(atMs, deletion.atMs)(reply)))
     return `${when}, when owners had confirmed a copy without ${value}: is what was sent still what it has?`;
+  const confirmation = exchanges.find(
+    ({ from, to, args, reply }) =>
+      from === node &&
+      reply !== undefined &&
+      between(atMs + 1000, deletion.atMs)(reply) &&
+      mentions(args, value ?? key) &&
+      !owners.includes(to),
+  );
+  if (confirmation !== undefined)
+    return `${when}, when ${confirmation.to} had confirmed it, and none of ${owners.join(', ')}: who must have a hint before it goes?`;
   const lastMs = sent.findLast((exchange) => exchange.atMs < deletion.atMs - 1)?.atMs ?? atMs;
   return `${when}, ${formatSeconds(deletion.atMs - atMs)} after it got it, and ${formatSeconds(deletion.atMs - lastMs)} after a request that no owner answered: what allows the deletion?`;
+}
+
+/** Explains a write that its node had not synced when it crashed. */
+function explainLostWrite({ trace }: FailedRun, { node, atMs }: RowChange, value: string | null) {
+  const next = trace
+    .filter(between(atMs))
+    .find(
+      ({ kind, facts, ...event }) =>
+        event.node === node && (kind === 'crash' || facts.request?.kind === 'fsync'),
+    );
+  return next?.kind === 'crash'
+    ? `${node} wrote ${value} at ${formatTimestamp(atMs)}, and crashed before its fsync: had it confirmed the hint by then?`
+    : undefined;
+}
+
+/** Finds the first node that removed a row without the value, and then took the value again. */
+function explainResurrection({ changes, citedValues }: KeyTrace): string | undefined {
+  for (const [i, change] of changes.entries()) {
+    const [tombstone, removal] = changes
+      .slice(0, i)
+      .filter(({ node, table }) => node === change.node && table === change.table)
+      .slice(-2);
+    if (tombstone?.row === undefined || removal === undefined || removal.row !== undefined)
+      continue;
+    const value = citedValues.find(
+      (each) =>
+        containsValue(each)(change) &&
+        !containsValue(each)(tombstone) &&
+        changes.some((earlier) => earlier.atMs < tombstone.atMs && containsValue(each)(earlier)),
+    );
+    if (value !== undefined)
+      return `${change.node} removed its row at ${formatTimestamp(removal.atMs)}, ${formatSeconds(removal.atMs - tombstone.atMs)} after it set it, and stored ${value} at ${formatTimestamp(change.atMs)}: where had ${value} waited, and which of the two lived for the wrong time?`;
+  }
+  return undefined;
 }
 
 /** Explains a value that is no longer in any row. */

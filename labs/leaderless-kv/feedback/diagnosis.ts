@@ -12,12 +12,14 @@ import {
   mentions,
   mergeRepeats,
 } from '../../kit/exchanges.ts';
+import { formatText, tagOf } from '../checks/texts.ts';
+import { ANSWER_MS } from '../contract.ts';
 import { explainFailure } from './causes.ts';
-import { changesOf, firstWrongRow, type RowChange } from './rows.ts';
+import { formatContext, formatRow } from './format.ts';
+import { changesOf, firstWrongRow, type RowChange, valueTagOf } from './rows.ts';
 
 /** Nodes that do the same thing within this time share a line. */
 const GROUP_WITHIN_MS = 50;
-const DAY_MS = 86_400_000;
 /** If no message mentions the key for this long, the diagnosis shows the other traffic. */
 const QUIET_MS = 5000;
 
@@ -35,16 +37,23 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
           atMs,
           node,
           isPut: called.method === 'put',
-          key: String(called.args[0]),
-          value: called.method === 'put' ? (called.args[1] as string | null) : null,
+          key: tagOf(String(called.args[0])),
+          value: called.method === 'put' ? valueTagOf(called.args[1]) : null,
         }
       : [],
   );
-  const citedPuts = calls.filter(({ value }) => value && mentions(finding.evidence, value));
+  const [aboutKey] = run.about.keys.map(tagOf);
+  const relevant = calls.filter(({ key }) => aboutKey === undefined || key === aboutKey);
+  const citedPuts = relevant.filter(({ value }) => value && mentions(finding.evidence, value));
+  const [culprit] = finding.core ?? [];
+  const subject = relevant.find(
+    ({ atMs, node, isPut }) => isPut && atMs === culprit?.callAtMs && node === culprit.client,
+  );
   const first =
+    (finding.ruleId === 'not-handed-off' ? subject : undefined) ??
     citedPuts.at(-2) ??
     citedPuts[0] ??
-    calls.findLast(({ key }) => mentions(finding.evidence, key));
+    relevant.findLast(({ key }) => key === aboutKey || mentions(finding.evidence, key));
   if (first === undefined) return undefined;
   const { key } = first;
   const values = calls.flatMap((call) => (call.key === key && call.value) || []);
@@ -52,21 +61,28 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     `[${values.filter((value) => mentions(body, value)).join(', ')}]`;
   const isSinceFirstCall = between(first.atMs);
   const exchanges = exchangesOf(trace, () => true);
-  const messages = exchanges
-    .filter(
-      (exchange) =>
-        isSinceFirstCall(exchange) && mentions([exchange.args, exchange.reply?.body], key),
-    )
-    .map((exchange): NodeEvent => {
-      const summarize = (body: unknown) =>
-        typeof body === 'object' ? valuesIn(body) : formatValue(body);
-      const rest = `${exchange.method} ${summarize(exchange.args)} ⇒ ${describeOutcome(exchange, summarize)}`;
-      return {
-        atMs: exchange.atMs,
-        node: exchange.to,
-        describe: (nodes) => `${exchange.from} → ${nodes} ${rest}`,
-      };
-    });
+  const summarize = (body: unknown) =>
+    typeof body === 'object'
+      ? valuesIn(body)
+      : formatValue(typeof body === 'string' ? formatText(body) : body);
+  const messageEvent = (exchange: Exchange): NodeEvent => {
+    const { atMs, from, to, method, args } = exchange;
+    const rest = `${method} ${summarize(args)} ⇒ ${describeOutcome(exchange, summarize)}`;
+    return { atMs, node: to, describe: (nodes) => `${from} → ${nodes} ${rest}` };
+  };
+  const namesKey = ({ args, reply }: Exchange) => mentions([args, reply?.body], key);
+  const [call] = run.about.operations;
+  // Rows do not explain whom a call asked, or what it waited for.
+  if (call !== undefined && finding.ruleId !== 'too-few-disks') {
+    const requests = exchanges
+      .filter(between(call.callAtMs, call.callAtMs + ANSWER_MS))
+      .filter((exchange) => exchange.from === call.client && namesKey(exchange));
+    return {
+      title: `Requests of ${call.client} that name ${key}, since the call began`,
+      moments: mergeRepeats(groupByNode(requests.map(messageEvent))),
+    };
+  }
+  const messages = exchanges.filter(isSinceFirstCall).filter(namesKey).map(messageEvent);
   const changes = changesOf(trace, key);
   const rows = groupByNode(changes.map((change) => rowEvent(change, run.epochMs)));
   const earlier = rows.filter((row) => !isSinceFirstCall(row)).slice(-2);
@@ -77,10 +93,17 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
       : [];
   const put = trace.findLast(
     ({ facts: { called } }) =>
-      called?.method === 'put' && called.args[2] && called.args[1] === citedPuts.at(-1)?.value,
+      called?.method === 'put' &&
+      called.args[2] &&
+      valueTagOf(called.args[1]) === citedPuts.at(-1)?.value,
   );
   const context = put
-    ? [{ atMs: put.atMs, text: `${put.node} is given the context ${put.facts.called?.args[2]}` }]
+    ? [
+        {
+          atMs: put.atMs,
+          text: `${put.node} is given the context ${formatContext(String(put.facts.called?.args[2]), run.epochMs)}`,
+        },
+      ]
     : [];
   const moments = [
     ...context,
@@ -89,10 +112,6 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     ...groupByNode(messages),
   ];
   const title = `Rows with ${key}, and the values in messages that name it`;
-  const [culprit] = finding.core ?? [];
-  const subject = calls.find(
-    ({ atMs, node, isPut }) => isPut && atMs === culprit?.callAtMs && node === culprit.client,
-  );
   const citedValues = values.filter((value) => mentions(finding.evidence, value));
   const wrongRow = firstWrongRow(trace, { key, changes, named: citedValues });
   if (wrongRow !== undefined) {
@@ -115,6 +134,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     lookAt: explainFailure(run, {
       key,
       value: (subject ?? citedPuts.at(-1))?.value ?? null,
+      citedValues,
       changes,
       exchanges,
     }),
@@ -142,23 +162,6 @@ function groupByNode(events: readonly NodeEvent[]): TimelineEntry[] {
     atMs,
     text: describe([...nodes].sort().join(',')),
   }));
-}
-
-/**
- * Formats a row: fields sorted, records in lists without field names, and wall-clock times as
- * seconds since the start of the run.
- */
-function formatRow(value: unknown, epochMs: number): string {
-  const describe = (item: unknown) => formatRow(item, epochMs);
-  if (typeof value === 'number' && Math.abs(value - epochMs) < DAY_MS)
-    return `${((value - epochMs) / 1000).toFixed(1)} s`;
-  if (typeof value !== 'object' || value === null) return String(value);
-  if (Array.isArray(value))
-    return `[${value.map((item) => (typeof item === 'object' ? Object.values(item ?? {}) : [item]).map(describe).join(' ')).join(', ')}]`;
-  return `{${Object.entries(value)
-    .map(([field, item]) => `${field}: ${describe(item)}`)
-    .sort()
-    .join(', ')}}`;
 }
 
 /** Summarises who sent requests to whom. */

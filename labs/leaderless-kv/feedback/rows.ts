@@ -6,6 +6,7 @@
 import type { NodeId } from 'faultlab';
 import { formatTimestamp } from '../../kit/calls.ts';
 import { between, exchangesOf, mentions, type Trace } from '../../kit/exchanges.ts';
+import { tagOf } from '../checks/texts.ts';
 import type { GetResult } from '../contract.ts';
 
 /** A line that the given `storage.ts` has appended to its file. */
@@ -31,12 +32,15 @@ export interface WrongRow {
   readonly lookAt: string;
 }
 
+/** The tag by which a value is found in rows and messages, or null for a delete. */
+export const valueTagOf = (value: unknown) => (typeof value === 'string' ? tagOf(value) : null);
+
 export function changesOf(trace: Trace, key: string): RowChange[] {
   return trace.flatMap(({ atMs, node = '', facts: { request } }) => {
     if (request?.kind !== 'append') return [];
     return request.data
       .split('\n')
-      .filter((line) => mentions(line, key))
+      .filter((line) => mentions(line, tagOf(key)))
       .map((line) => {
         const [table, name, row] = JSON.parse(line) as [string, string, unknown];
         return { atMs, node, table, name, row };
@@ -50,10 +54,10 @@ function putsOf(trace: Trace, key: string): Put[] {
   const valuesByContext = new Map<unknown, readonly string[]>();
   for (const { atMs, node = '', facts } of trace) {
     const { called, answered, call } = facts;
-    if (called) keys.set(`${node} ${call}`, called.args[0]);
-    if (keys.get(`${node} ${call}`) !== key) continue;
+    if (called) keys.set(`${node} ${call}`, tagOf(String(called.args[0])));
+    if (keys.get(`${node} ${call}`) !== tagOf(key)) continue;
     const result = answered?.method === 'get' ? (answered.value as GetResult) : undefined;
-    if (result?.ok) valuesByContext.set(result.context, result.values);
+    if (result?.ok) valuesByContext.set(result.context, result.values.map(tagOf));
     if (called?.method !== 'put') continue;
     const values = (called.args[2] !== '' && valuesByContext.get(called.args[2])) || [];
     const older = puts.flatMap(({ value, replaces }) =>
@@ -62,7 +66,7 @@ function putsOf(trace: Trace, key: string): Put[] {
     puts.push({
       atMs,
       node,
-      value: called.args[1] as string | null,
+      value: valueTagOf(called.args[1]),
       replaces: new Set([...values, ...older]),
     });
   }
@@ -78,7 +82,7 @@ export function firstWrongRow(
   { key, changes, named }: { key: string; changes: readonly RowChange[]; named: readonly string[] },
 ): WrongRow | undefined {
   const puts = putsOf(trace, key);
-  const values = puts.flatMap(({ value }) => value ?? []);
+  const values = puts.flatMap(({ value }) => value || []);
   const rowVersions = new Map<string, { atMs: number; values: readonly string[] }>();
   const crashes = trace.filter(({ kind }) => kind === 'crash');
   const wipedMs = trace.find(({ facts }) => facts.fault?.do === 'wipe')?.atMs ?? Infinity;
@@ -138,7 +142,7 @@ function explainDroppedValue(
 ): string {
   const copy = exchangesOf(trace, () => true).findLast(
     ({ to, arrivedMs = Infinity, args }) =>
-      to === node && arrivedMs <= atMs && mentions(args, name),
+      to === node && arrivedMs <= atMs && mentions(args, tagOf(name)),
   );
   const senderChange = changes.findLast(
     (change) => change.node === copy?.from && change.atMs < copy.atMs,

@@ -1,17 +1,19 @@
 /** Part A: the ring as a pure function, on random sets of node names. */
 
-import type { Cluster, NodeId, Scenario } from 'faultlab';
+import type { NodeId, Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { newKeys, preferenceListsOf } from '../checks/placement.ts';
 import { BALANCE, LONG_RUN } from '../checks/seeds.ts';
-import type { LeaderlessContract } from '../checks/types.ts';
+import { EXTREME_KEYS, formatText, withOddText } from '../checks/texts.ts';
+import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { OWNERS } from '../contract.ts';
 
 const KEYS = 1000;
+const ODD_KEYS = [...EXTREME_KEYS, '', 'constructor', withOddText('cart1')];
 const common = { nodes: 3, points: 3, seeds: LONG_RUN };
 
 /** Draws node names of which one is a prefix of the others, like `n1` and `n12`. */
-function drawNodes({ draw }: Cluster<LeaderlessContract>, count: number): NodeId[] {
+function drawNodes({ draw }: LeaderlessCluster, count: number): NodeId[] {
   const prefix = `n${draw.int(1, 99)}`;
   return draw.shuffle(Array.from({ length: count }, (_, i) => `${prefix}${i || ''}`));
 }
@@ -25,7 +27,7 @@ function mostFrequent(nodes: readonly (NodeId | undefined)[]) {
 
 /** Rules out one fixed list for all keys, which would be deterministic and never move a key. */
 function expectAllUsed(
-  cluster: Cluster<LeaderlessContract>,
+  cluster: LeaderlessCluster,
   nodes: readonly NodeId[],
   lists: readonly NodeId[][],
 ): void {
@@ -39,8 +41,25 @@ function expectAllUsed(
   });
 }
 
-const firstDifference = (lists: readonly NodeId[][], otherLists: readonly NodeId[][]) =>
-  lists.findIndex((list, i) => String(list) !== String(otherLists[i]));
+const firstDifference = (
+  lists: readonly (readonly NodeId[])[],
+  otherLists: readonly (readonly NodeId[])[],
+) => lists.findIndex((list, i) => String(list) !== String(otherLists[i]));
+
+/** Checks that two computations of the lists of these keys agree. Each says how it was made. */
+function expectSameLists(
+  cluster: LeaderlessCluster,
+  keys: readonly string[],
+  [how, lists]: readonly [string, readonly (readonly NodeId[])[]],
+  [otherHow, otherLists]: readonly [string, readonly (readonly NodeId[])[]],
+): void {
+  const i = firstDifference(lists, otherLists);
+  cluster.expect(i < 0, {
+    ruleId: 'rings-differ',
+    rule: 'A list depends only on the key and the set of nodes (handout, The contract)',
+    evidence: `${formatText(keys[i] ?? '')} has the list ${lists[i]} ${how}, and ${otherLists[i]} ${otherHow}`,
+  });
+}
 
 export const ring: readonly Scenario<LeaderlessContract>[] = [
   {
@@ -49,17 +68,31 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
     title: 'the list of a key has every node once, and is the same for all who compute it',
     lookAt: 'what does a place on the ring depend on, and can two nodes get the same one?',
     run(cluster) {
-      const keys = newKeys(cluster, KEYS);
-      for (const nodes of [drawNodes(cluster, 1), drawNodes(cluster, 4)]) {
+      const keys = [...newKeys(cluster, KEYS), ...ODD_KEYS];
+      for (const size of [1, 4, 2, 12]) {
+        const nodes = drawNodes(cluster, size);
         const lists = preferenceListsOf(cluster, keys, nodes);
         expectAllUsed(cluster, nodes, lists);
-        const reversedLists = preferenceListsOf(cluster, keys, nodes.toReversed());
-        const i = firstDifference(lists, reversedLists);
-        cluster.expect(i < 0, {
-          ruleId: 'rings-differ',
-          rule: 'A list depends only on the key and the set of nodes (handout, The contract)',
-          evidence: `${keys[i]} has the list ${lists[i]} on a ring of ${nodes}, and ${reversedLists[i]} on a ring of ${nodes.toReversed()}`,
-        });
+        const reversed = nodes.toReversed();
+        expectSameLists(
+          cluster,
+          keys,
+          [`on a ring of ${nodes}`, lists],
+          [`on a ring of ${reversed}`, preferenceListsOf(cluster, keys, reversed)],
+        );
+      }
+      // Each node asks its own ring, at another time and in another order.
+      const { n1, n2 } = cluster.ids;
+      const lists = preferenceListsOf(cluster, keys);
+      cluster.run(1000);
+      for (const node of [n1, n2]) {
+        const later = cluster.invoke(node, 'preferenceLists', keys.toReversed()) ?? [];
+        expectSameLists(
+          cluster,
+          keys,
+          [`on ${n1}`, lists],
+          [`a second later on ${node}`, later.toReversed()],
+        );
       }
     },
   },
@@ -70,20 +103,26 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
     lookAt: 'what in the calculation changes with the number of nodes?',
     run(cluster) {
       const keys = newKeys(cluster, KEYS);
-      const nodes = drawNodes(cluster, cluster.draw.int(4, 6));
-      const added = cluster.draw.pick(nodes);
-      const before = preferenceListsOf(cluster, keys, without(nodes, added));
-      const after = preferenceListsOf(cluster, keys, nodes);
-      const i = firstDifference(
-        before,
-        after.map((list) => without(list, added)),
-      );
-      cluster.expect(i < 0, {
-        ruleId: 'keys-moved',
-        rule: 'A new node only inserts itself into each list (Dynamo §4.2)',
-        evidence: `${keys[i]} had the list ${before[i]}; with ${added} it has ${after[i]}`,
-      });
-      expectAllUsed(cluster, nodes, after);
+      for (const size of [
+        cluster.draw.int(4, 6),
+        cluster.draw.int(2, 3),
+        cluster.draw.int(9, 11),
+      ]) {
+        const nodes = drawNodes(cluster, size);
+        const added = cluster.draw.pick(nodes);
+        const before = preferenceListsOf(cluster, keys, without(nodes, added));
+        const after = preferenceListsOf(cluster, keys, nodes);
+        const i = firstDifference(
+          before,
+          after.map((list) => without(list, added)),
+        );
+        cluster.expect(i < 0, {
+          ruleId: 'keys-moved',
+          rule: 'A new node only inserts itself into each list (Dynamo §4.2)',
+          evidence: `${keys[i]} had the list ${before[i]}; with ${added} it has ${after[i]}`,
+        });
+        expectAllUsed(cluster, nodes, after);
+      }
     },
   },
   {

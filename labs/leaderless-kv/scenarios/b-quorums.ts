@@ -3,15 +3,18 @@
 import type { Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { copiesOn, expectUpToDate } from '../checks/copies.ts';
+import { expectShortContext } from '../checks/contexts.ts';
+import { copiesOn, expectRepaired, expectSpread } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
+import { fixedLatency } from '../checks/network.ts';
 import { newKey } from '../checks/placement.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario } from '../checks/workload.ts';
-import { CONTEXT_MAX, SPREAD_MS } from '../contract.ts';
+import { SPREAD_MS } from '../contract.ts';
+import { quorumLimits } from './b-limits.ts';
 
 const STRICT_LEVELS = ['one', 'all', 'quorum'] as const;
-const common = { nodes: 5, points: 3 };
+const common = { nodes: 5, points: 2 };
 
 export const quorums: readonly Scenario<LeaderlessContract>[] = [
   {
@@ -23,12 +26,11 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       const { key, owners } = newKey(cluster);
       for (const level of STRICT_LEVELS) {
         workload.update(cluster.draw.pick(owners), key, level);
-        cluster.run(SPREAD_MS);
-        expectUpToDate(cluster, copiesOn(cluster, key, owners), {
-          ruleId: 'not-spread',
-          rule: 'Without faults, all owners have a put 300 ms after its ok (contract, SPREAD_MS)',
-        });
+        expectSpread(cluster, key);
       }
+      // Each put but the first begins while the one before is still on its way.
+      for (let i = 0; i < 3; i++) workload.update(owners[0], key, 'one');
+      expectSpread(cluster, key);
     }),
   },
   {
@@ -100,20 +102,17 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     lookAt: 'a context covers one sibling and not the other: what tells the two apart?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
+      const other = newKey(cluster);
       let basedOn = workload.get(owners[0], key, 'quorum');
       for (let turn = 0; turn < 100; turn++) {
         const node = turn < 4 ? owners[0] : cluster.draw.pick(owners);
         const otherClientGet = workload.get(node, key, 'quorum');
         workload.put(node, key, 'quorum', { basedOn });
         basedOn = otherClientGet;
-        cluster.expect(basedOn.context.length <= CONTEXT_MAX, {
-          kind: 'contract',
-          ruleId: 'long-context',
-          rule: 'Without faults, a context has at most 400 characters (contract, CONTEXT_MAX)',
-          evidence: `after ${turn} puts it has ${basedOn.context.length}: ${basedOn.context.slice(0, 50)}…`,
-          lookAt:
-            'what does a context gain with each put, and could one number stand for many puts?',
-        });
+        expectShortContext(cluster, basedOn);
+        // A context must grow neither with time nor with the puts of other keys.
+        if (turn % 2 === 0) workload.update(cluster.draw.pick(other.owners), other.key, 'one');
+        cluster.run(200);
       }
     }),
   },
@@ -162,6 +161,16 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       losePower();
       workload.put(b, key, 'all');
       copiesOn(cluster, key, owners);
+      // Gets may see this put, which no disk has yet. Their contexts must not cover the next one.
+      cluster.run(SPREAD_MS);
+      workload.beginPut(b, key, 'one');
+      const gets = [workload.beginGet(b, key, 'one'), workload.beginGet(a, key, 'all')];
+      cluster.run(11);
+      losePower();
+      workload.put(b, key, 'all');
+      for (const basedOn of gets.filter(({ answer }) => answer?.ok))
+        workload.put(c, key, 'all', { basedOn });
+      copiesOn(cluster, key, owners);
     }),
   },
   {
@@ -196,28 +205,40 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
-      // The stale copies are in turn: the other owner's, the reader's own, both, and all.
-      for (const writers of [[a], [b], [a, b], owners]) {
+      // The stale copies are in turn: the other owner's, the reader's own, both, all, and two of three.
+      const rounds = [
+        { writers: [a], answering: [a, b] },
+        { writers: [b], answering: [a, b] },
+        { writers: [a, b], answering: [a, b] },
+        { writers: owners, answering: owners },
+        ...owners.map((writer) => ({ writers: [writer], answering: owners })),
+      ];
+      for (const { writers, answering } of rounds) {
         cluster.partition();
         for (const writer of writers) workload.update(writer, key, 'one');
         cluster.run(1000);
-        const readers = writers.includes(c) ? owners : [a, b];
-        cluster.partition(readers);
-        cluster.note(`a get on ${a} needs ${readers.join(', ')}`);
-        workload.get(a, key, writers.includes(c) ? 'all' : 'quorum');
-        cluster.run(SPREAD_MS);
-        expectUpToDate(cluster, copiesOn(cluster, key, readers), {
-          ruleId: 'not-repaired',
-          rule: '300 ms after a get, the owners that it needed have what it returned (contract, SPREAD_MS)',
-        });
+        const before = copiesOn(cluster, key, answering);
+        cluster.partition(answering);
+        cluster.note(`a get on ${a} needs ${answering.join(', ')}`);
+        const get = workload.get(a, key, answering.includes(c) ? 'all' : 'quorum');
+        expectRepaired(cluster, get, { answering, before });
       }
+      cluster.note('from now on, repairs meet newer puts');
+      cluster.network(fixedLatency(20));
+      for (let turn = 0; turn < 30; turn++) {
+        if (turn % 3 === 0) workload.beginGet(cluster.draw.pick(owners), key, 'all');
+        workload.beginUpdate(cluster.draw.pick(owners), key, 'one');
+        cluster.run(7);
+      }
+      workload.get(a, key, 'all');
     }),
   },
   {
     id: 'B10',
     title: 'through crashes, cuts and loss no value is lost, and none comes back',
-    points: 5,
+    points: 3,
     lookAt: 'which copies of this key were merged, and what did each of them claim to have seen?',
     ...randomScenario({ levels: ['quorum', ...STRICT_LEVELS] }),
   },
+  ...quorumLimits,
 ];

@@ -4,19 +4,87 @@
  */
 
 import type { Scenario, WireMessage } from 'faultlab';
-import { crashAll, restartAll } from '../../kit/faults.ts';
-import { expectHandedOff, expectNotStored, expectUpToDate } from '../checks/copies.ts';
+import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
+import {
+  copiesOn,
+  expectHandedOff,
+  expectOnlyOnOwners,
+  expectRepaired,
+  expectSpread,
+  expectUpToDate,
+} from '../checks/copies.ts';
 import type { Put } from '../checks/history.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { newKey } from '../checks/placement.ts';
-import type { LeaderlessContract } from '../checks/types.ts';
-import { scriptedScenario } from '../checks/workload.ts';
-import { SETTLE_MS } from '../contract.ts';
+import { expectRoomFreed, pollUntil, stores, tableBytesOn } from '../checks/tables.ts';
+import { paddedTo } from '../checks/texts.ts';
+import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
+import { BOOT_MS, scriptedScenario, type Workload } from '../checks/workload.ts';
+import { ANSWER_MS, AWAY_MS, SETTLE_MS } from '../contract.ts';
+import { handoffLimits } from './c-limits.ts';
 
-const common = { nodes: 5, points: 3 };
+const common = { nodes: 5, points: 2 };
+
+/** A value of this length is more than all else that a stand-in may keep. */
+const LONG_VALUE_CHARS = 8000;
 
 const carriesValueOf = ({ body }: WireMessage, { value }: Put) =>
   JSON.stringify([body]).includes(`${value}`);
+
+/** Begins a put in the instant in which a stand-in sends its hint. */
+function putWhenHandoffLeaves(cluster: LeaderlessCluster, workload: Workload): void {
+  const { key, owners, others } = newKey(cluster);
+  const [d, e] = others;
+  cluster.partition(owners, others);
+  const first = workload.put(d, key, 'sloppy');
+  cluster.run(2000);
+  let isInFlight = false;
+  let second: Put | undefined;
+  cluster.filter((message) => {
+    if (!others.includes(message.from) || !owners.includes(message.to)) return undefined;
+    isInFlight ||= message.from === d && carriesValueOf(message, first);
+    return second && carriesValueOf(message, second) ? 'drop' : 70;
+  });
+  cluster.heal();
+  cluster.runUntil(() => isInFlight, SETTLE_MS);
+  second = workload.beginPut(cluster.seed % 4 === 1 ? d : e, key, 'sloppy');
+  cluster.note(
+    `${first.value} is being handed off; ${second.value} reaches no owner until ${e} is gone`,
+  );
+  workload.expectSuccess([second]);
+  cluster.crash(e);
+  cluster.filter(undefined);
+  expectHandedOff(cluster, { owners: 1 });
+}
+
+/**
+ * Many stores turn to a stand-in only after a timeout, when a handoff is long over. So the stand-in
+ * is paused, and finds both its timer and the put waiting when it resumes.
+ */
+function putWhenHandoffIsDue(cluster: LeaderlessCluster, workload: Workload): void {
+  const { key, owners, others } = newKey(cluster);
+  const [d, e] = others;
+  cluster.partition(owners, others);
+  workload.put(e, key, 'sloppy');
+  cluster.pause(d);
+  cluster.run(5000);
+  let isOnItsWay = false;
+  const second = workload.beginPut(e, key, 'sloppy');
+  cluster.filter((message) => {
+    const hasSecond = carriesValueOf(message, second);
+    isOnItsWay ||= message.to === d && hasSecond;
+    if (!owners.includes(message.to)) return undefined;
+    return message.from === e || hasSecond ? 'drop' : 70;
+  });
+  cluster.runUntil(() => isOnItsWay, ANSWER_MS);
+  cluster.heal();
+  cluster.resume(d);
+  cluster.note(`${second.value} reaches no owner until ${e} is gone`);
+  workload.awaitAll([second]);
+  cluster.crash(e);
+  cluster.filter(undefined);
+  expectHandedOff(cluster, { owners: 1 });
+}
 
 export const handoff: readonly Scenario<LeaderlessContract>[] = [
   {
@@ -27,8 +95,21 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     ...scriptedScenario((cluster, workload) => {
       const first = newKey(cluster);
       workload.areOwnersReachable = true;
-      for (const node of cluster.nodes) workload.update(node, first.key, 'sloppy');
+      for (const node of cluster.nodes) {
+        workload.update(node, first.key, 'sloppy');
+        expectSpread(cluster, first.key);
+      }
       workload.areOwnersReachable = false;
+      for (const reader of first.owners.slice(0, 2)) {
+        const answering = first.owners.slice(0, 2);
+        cluster.partition();
+        workload.update(first.owners[0], first.key, 'one');
+        cluster.run(1000);
+        const before = copiesOn(cluster, first.key, answering);
+        cluster.partition(answering);
+        const get = workload.get(reader, first.key, 'sloppy');
+        expectRepaired(cluster, get, { answering, before });
+      }
       for (const round of [0, 1, 2, 3]) {
         const { key, owners, others } = newKey(cluster);
         const [a, alone] = owners;
@@ -64,25 +145,32 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
         const { key, owners, others } = newKey(cluster);
         const [a, b, c] = owners;
         cluster.partition(others, owners);
-        const puts = [...others, b].map((node) => workload.beginPut(node, key, 'sloppy'));
-        workload.expectSuccess(puts);
+        workload.expectSuccess(
+          [...others, b].map((node) => workload.beginPut(node, key, 'sloppy')),
+        );
         if (hasOwner) {
-          // The fallback nodes receive a copy that lacks the values in their hints.
+          // The stand-ins receive a copy that lacks the values in their hints.
           cluster.partition([a, ...others], [b, c]);
-          puts.push(workload.put(a, key, 'sloppy'));
+          workload.put(a, key, 'sloppy');
         }
         cluster.heal();
         expectHandedOff(cluster);
-        expectNotStored(
-          cluster,
-          others,
-          puts.flatMap(({ value }) => value ?? []),
-          {
-            ruleId: 'hint-kept',
-            rule: '10 s after the faults, only the owners of a key store its values (handout, The contract)',
-          },
-        );
+        expectOnlyOnOwners(cluster);
       }
+      const { key, owners, others } = newKey(cluster);
+      const bytesBefore = others.map((node) => tableBytesOn(cluster, node));
+      const textOf = paddedTo(LONG_VALUE_CHARS, cluster.draw);
+      cluster.partition(others, owners);
+      workload.put(others[0], key, 'sloppy', { textOf });
+      cluster.heal();
+      workload.get(others[1], key, 'sloppy');
+      expectHandedOff(cluster);
+      expectOnlyOnOwners(cluster);
+      for (const [i, node] of others.entries())
+        expectRoomFreed(cluster, node, {
+          bytesMax: (bytesBefore[i] ?? 0) + LONG_VALUE_CHARS / 2,
+          reason: `${node} has handed off a value of ${LONG_VALUE_CHARS} characters`,
+        });
     }),
   },
   {
@@ -97,11 +185,28 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       workload.put(others[0], key, 'sloppy');
       crashAll(cluster, others);
       restartAll(cluster, others);
-      // The link is one-way: the fallback nodes hear the owners, but cannot reach them.
+      // The link is one-way: the stand-ins hear the owners, but cannot reach them.
       cluster.mend(owners, others);
-      cluster.run(7500);
+      cluster.run(BOOT_MS + AWAY_MS - cluster.nowMs);
       cluster.heal();
       expectHandedOff(cluster);
+
+      const [d, e] = others;
+      const endMs = cluster.nowMs + AWAY_MS - 3 * BOOT_MS;
+      cluster.partition(owners, others);
+      const { value } = workload.put(d, key, 'sloppy');
+      cluster.crash(e);
+      for (const owner of owners) {
+        cluster.disk(owner, { fsyncMs: 30 });
+        cluster.onCrash(owner, 'lose');
+      }
+      cluster.heal();
+      const isHintRemoved = () => !stores(cluster, d, value ?? '');
+      pollUntil(cluster, isHintRemoved, { everyMs: 5, withinMs: endMs - cluster.nowMs });
+      cluster.note(`${e} is gone, and the owners lose power as soon as ${d} has removed its hint`);
+      crashAll(cluster, owners);
+      restartAll(cluster, owners);
+      expectHandedOff(cluster, { owners: 1 });
     }),
   },
   {
@@ -112,8 +217,12 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       'how does a stand-in name a put when it has removed the earlier ones, and what does that name cover?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners, others } = newKey(cluster);
-      for (let round = 0; round < 2; round++) {
+      for (let round = 0; round < 3; round++) {
         cluster.partition(owners, others);
+        if (round === 2) {
+          powerFailure(cluster);
+          cluster.run(BOOT_MS);
+        }
         workload.update(others[0], key, 'sloppy');
         workload.update(others[0], key, 'sloppy');
         cluster.heal();
@@ -127,35 +236,17 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     title: 'a put that arrives during a handoff is handed off, too',
     lookAt: 'the owner confirms what was sent: is that still what the stand-in has?',
     ...scriptedScenario((cluster, workload) => {
-      const { key, owners, others } = newKey(cluster);
-      const [d, e] = others;
-      cluster.partition(owners, others);
-      const first = workload.put(d, key, 'sloppy');
-      cluster.run(2000);
-      let isInFlight = false;
-      let second: Put | undefined;
-      cluster.filter((message) => {
-        if (!others.includes(message.from) || !owners.includes(message.to)) return undefined;
-        isInFlight ||= message.from === d && carriesValueOf(message, first);
-        return second && carriesValueOf(message, second) ? 'drop' : 70;
-      });
-      cluster.heal();
-      cluster.runUntil(() => isInFlight, SETTLE_MS);
-      second = workload.beginPut(d, key, 'sloppy');
-      cluster.note(
-        `${first.value} is being handed off; ${second.value} reaches no owner until ${e} is gone`,
-      );
-      workload.expectSuccess([second]);
-      cluster.crash(e);
-      cluster.filter(undefined);
-      expectHandedOff(cluster, { owners: 1 });
+      if (cluster.seed % 2 === 1) putWhenHandoffLeaves(cluster, workload);
+      else putWhenHandoffIsDue(cluster, workload);
     }),
+    seeds: { test: 6, grade: 12 },
   },
   {
     id: 'C6',
     title: 'through crashes, cuts and loss every sloppy put that succeeded reaches its owners',
-    points: 5,
+    points: 2,
     lookAt: 'which two nodes had this put when it succeeded, and what did each do with it?',
     ...randomScenario({ levels: ['quorum', 'sloppy', 'sloppy', 'sloppy'] }, expectHandedOff),
   },
+  ...handoffLimits,
 ];

@@ -3,73 +3,91 @@
  * replicas can repair them.
  */
 
-import type { Cluster, NodeId, Scenario } from 'faultlab';
+import type { NodeId, Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
-import { expectConverged } from '../checks/copies.ts';
+import { without } from '../../kit/nodes.ts';
+import { keepAway } from '../checks/absences.ts';
+import { expectAgreement, expectConverged, replaceDisk } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
-import { newKey, newKeys, preferenceListOf } from '../checks/placement.ts';
-import { MEASUREMENT } from '../checks/seeds.ts';
-import type { LeaderlessContract } from '../checks/types.ts';
+import { expectQuiet, fixedLatency, MANY_KEYS } from '../checks/network.ts';
+import { newKey, newKeys, newKeysOf, ownersOf, preferenceListOf } from '../checks/placement.ts';
+import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
+import { swarmFor } from '../checks/swarm.ts';
+import { EXTREME_KEYS, paddedTo, withOddText } from '../checks/texts.ts';
+import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
-import { QUIET_BYTES_PER_SECOND, SETTLE_MS } from '../contract.ts';
+import { SETTLE_MS } from '../contract.ts';
 
-const MANY_KEYS = 200;
+const common = { nodes: 5, points: 2 };
 
-/** Puts a value for each key on all its owners. */
-function populate(cluster: Cluster<LeaderlessContract>, keys: readonly string[]): void {
-  const workload = workloadOf(cluster);
-  workload.expectSuccess(
-    keys.map((key) => workload.beginPut(preferenceListOf(cluster, key)[0], key, 'all')),
-  );
-}
+/** With keys this long, the size of a message shows that it has all of them, in any encoding. */
+const LONG_KEY_CHARS = 300;
 
-/**
- * Updates a key and crashes the coordinator, leaving `survivor` as the only live owner with the new
- * value.
- */
+/** Updates keys and crashes their coordinator, so that only `survivor` has the new values. */
 function updateAndCrashWriter(
-  cluster: Cluster<LeaderlessContract>,
-  key: string,
+  cluster: LeaderlessCluster,
+  keys: readonly string[],
   [writer, survivor]: readonly [NodeId, NodeId, ...NodeId[]],
 ): void {
   cluster.partition([writer, survivor]);
-  workloadOf(cluster).update(writer, key, 'quorum');
+  for (const key of keys) workloadOf(cluster).update(writer, key, 'quorum');
   cluster.crash(writer);
   cluster.heal();
 }
 
-function replaceDisk(cluster: Cluster<LeaderlessContract>, node: NodeId): void {
-  workloadOf(cluster).wiped.add(node);
-  cluster.wipe(node);
-  cluster.restart(node);
-  cluster.run(BOOT_MS);
+/** Lets one key differ, and checks what its repair costs. Returns how many keys were named. */
+function expectNarrowRepair(
+  cluster: LeaderlessCluster,
+  { key, owners }: ReturnType<typeof newKey>,
+): number {
+  const namedKeys = new Set<string>();
+  let largestBytes = 0;
+  cluster.filter(({ body, sizeBytes }) => {
+    for (const name of JSON.stringify([body]).match(/cart\d{4}/g) ?? []) namedKeys.add(name);
+    largestBytes = Math.max(largestBytes, sizeBytes);
+    return undefined;
+  });
+  updateAndCrashWriter(cluster, [key], owners);
+  cluster.run(SETTLE_MS);
+  cluster.filter(undefined);
+  expectAgreement(cluster, [key]);
+  const isListed = namedKeys.size > MANY_KEYS / 4;
+  cluster.expect(!isListed && largestBytes < (MANY_KEYS - 2) * LONG_KEY_CHARS, {
+    kind: 'contract',
+    ruleId: 'lists-all',
+    rule: 'To repair one key of 200, messages name at most 50 keys (handout, The contract)',
+    evidence: isListed
+      ? `messages named ${namedKeys.size} of ${MANY_KEYS} keys to repair one`
+      : `to repair one key, a message had ${largestBytes} bytes, as many as all ${MANY_KEYS} keys`,
+  });
+  return namedKeys.size;
 }
 
 export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
   {
+    ...common,
     id: 'D1',
     title: 'an owner gets a put that it missed, though nobody reads it and its sender is gone',
-    points: 3,
-    nodes: 5,
     lookAt: 'who notices that two copies differ, and from what?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
-      workload.put(owners[0], key, 'all');
+      // Two keys with the same history cancel each other out in a careless sum.
+      const keys = [key, ...(cluster.seed % 3 === 0 ? newKeysOf(cluster, owners, 1) : [])];
+      for (const each of keys) workload.put(owners[0], each, 'all');
       cluster.run(3000);
-      updateAndCrashWriter(cluster, key, owners);
+      updateAndCrashWriter(cluster, keys, owners);
       expectConverged(cluster);
     }),
   },
   {
+    ...common,
     id: 'D2',
     title: 'an owner with an empty disk gets everything back, and its new puts are new',
-    points: 3,
-    nodes: 5,
     lookAt: 'what do the others remember about this node that it has forgotten itself?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a] = owners;
-      populate(cluster, newKeys(cluster, 12));
+      workload.populate(newKeys(cluster, 12));
       workload.update(a, key, 'all');
       workload.update(a, key, 'all');
       cluster.run(2000);
@@ -80,79 +98,138 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
       workload.put(a, key, 'one');
       cluster.heal();
       expectConverged(cluster);
+      // The counts that came back from the other owners are safe to go on from, or not used.
+      workload.put(a, key, 'all');
+      workload.update(a, key, 'all');
+      expectAgreement(cluster, [key]);
     }),
   },
   {
+    ...common,
     id: 'D3',
     title: 'owners that agree send little, and still notice when one of them loses its disk',
-    points: 3,
-    nodes: 5,
+    sizes: [5, 3],
     lookAt: 'do two owners with the same values compute the same hash, and over the same keys?',
     ...scriptedScenario((cluster, workload) => {
+      const { n1, n2 } = cluster.ids;
       const keys = newKeys(cluster, MANY_KEYS).map(
         (key) => `${key}/of/a/customer/with/a/long/name`,
       );
-      // Each owner learns of these siblings in another order.
-      const puts = keys.slice(0, 30).flatMap((key) =>
+      const putOnOtherOwners = (key: string, level: 'one' | 'all') =>
         preferenceListOf(cluster, key)
           .slice(1, 3)
-          .map((node) => workload.beginPut(node, key, 'all')),
-      );
-      populate(cluster, keys);
+          .map((node) => workload.beginPut(node, key, level));
+      // Each owner learns of these siblings in another order.
+      const puts = keys.slice(0, 30).flatMap((key) => putOnOtherOwners(key, 'all'));
+      workload.populate(keys);
       workload.expectSuccess(puts);
-      cluster.run(SETTLE_MS);
-      const before = cluster.count('bytes');
-      cluster.run(10_000);
-      const rate = Math.round((cluster.count('bytes') - before) / 10 / cluster.nodes.length);
-      cluster.expect(rate <= QUIET_BYTES_PER_SECOND, {
-        kind: 'contract',
-        ruleId: 'chatty',
-        rule: 'While no copies differ, a node sends at most 1000 bytes a second (contract, QUIET_BYTES_PER_SECOND)',
-        evidence: `from 10 s to 20 s after the last put, with ${MANY_KEYS} keys, each node sent ${rate} bytes a second`,
-      });
+      // These arrive by read repair or by anti-entropy, which must update the hashes as a put does.
+      cluster.partition();
+      workload.expectSuccess(keys.slice(30, 130).flatMap((key) => putOnOtherOwners(key, 'one')));
+      cluster.run(1000);
+      cluster.heal();
+      workload.expectSuccess(
+        keys
+          .slice(30, 80)
+          .map((key) => workload.beginGet(preferenceListOf(cluster, key)[0], key, 'all')),
+      );
+      // This node computes its hashes from its tables, and the others from what they were sent.
+      cluster.crash(n2);
+      cluster.restart(n2);
+      cluster.run(BOOT_MS + SETTLE_MS);
+      const rate = expectQuiet(cluster, `from 10 s after the last put, with ${MANY_KEYS} keys`);
       cluster.reportMetric(`at rest, a node sends ${rate} bytes a second`);
-      replaceDisk(cluster, cluster.ids.n1);
+      expectAgreement(cluster);
+      replaceDisk(cluster, n1);
       expectConverged(cluster);
     }),
-    seeds: MEASUREMENT,
+    seeds: LONG_RUN,
   },
   {
+    ...common,
     id: 'D4',
     title: 'one key that differs is found without listing the others',
-    points: 3,
     nodes: 3,
     lookAt: 'the hashes over all keys differ: how can two nodes narrow down where?',
-    ...scriptedScenario((cluster) => {
-      const { key, owners } = newKey(cluster);
-      populate(cluster, [key, ...newKeys(cluster, MANY_KEYS - 1)]);
-      cluster.run(SETTLE_MS);
-      const mentionedKeys = new Set<string>();
-      const untilMs = cluster.nowMs + SETTLE_MS;
-      cluster.filter(({ body }) => {
-        // The gets that check the copies afterwards do not count.
-        if (cluster.nowMs < untilMs)
-          for (const name of JSON.stringify([body]).match(/cart\d{4}/g) ?? [])
-            mentionedKeys.add(name);
-        return undefined;
+    ...scriptedScenario((cluster, workload) => {
+      // The missing key sorts first, so it shifts any groups that are formed by position.
+      const missing = newKey(cluster);
+      const stale = newKey(cluster);
+      const others = newKeys(cluster, MANY_KEYS - 2).map(paddedTo(LONG_KEY_CHARS, cluster.draw));
+      workload.populate([stale.key, ...others]);
+      const counts = [stale, missing].map((placement) => {
+        cluster.run(SETTLE_MS);
+        const count = expectNarrowRepair(cluster, placement);
+        cluster.restart(placement.owners[0]);
+        return count;
       });
-      updateAndCrashWriter(cluster, key, owners);
-      expectConverged(cluster);
-      const evidence = `messages named ${mentionedKeys.size} of ${MANY_KEYS} keys to repair one`;
-      cluster.expect(mentionedKeys.size <= MANY_KEYS / 4, {
-        kind: 'contract',
-        ruleId: 'lists-all',
-        rule: 'To repair one key of 200, messages name at most 50 keys (handout, The contract)',
-        evidence,
-      });
-      cluster.reportMetric(evidence);
+      cluster.reportMetric(
+        `messages named ${Math.max(...counts)} of ${MANY_KEYS} keys to repair one`,
+      );
     }),
     seeds: MEASUREMENT,
   },
   {
     id: 'D5',
     title: 'after crashes, cuts and loss all owners agree, whatever the levels were',
-    points: 4,
+    points: 2,
     lookAt: 'when did these owners last compare this key, and what did each take from the other?',
     ...randomScenario({ levels: ['one', 'one', 'quorum'] }, expectConverged),
+  },
+  {
+    ...common,
+    id: 'D6',
+    title: 'any two owners repair each other after the longest fault, whichever node is gone',
+    sizes: [5, 5, 3, 5, 5, 5],
+    lookAt: 'what is left of a comparison that failed, and does a dead peer hold up the others?',
+    ...scriptedScenario((cluster, workload) => {
+      const gone = cluster.nodes.toSorted()[cluster.seed % cluster.nodes.length] ?? cluster.ids.n1;
+      const keys = newKeys(cluster, 40).map((key, i) => (i % 4 === 0 ? withOddText(key) : key));
+      workload.populate(keys.slice(20));
+      // A store that compares more rarely while nothing differs has slowed down by now.
+      cluster.run(cluster.draw.int(20_000, 40_000));
+      keepAway(cluster, { how: 'cut', nodes: cluster.nodes }, () => {
+        cluster.crash(gone);
+        for (const key of [...keys, ...EXTREME_KEYS, 'constructor']) {
+          const writers = cluster.draw.shuffle(without(ownersOf(cluster, key), gone));
+          for (const node of writers.slice(0, cluster.draw.int(1, 2)))
+            if (cluster.draw.chance(0.5)) workload.beginUpdate(node, key, 'one');
+            else workload.beginPut(node, key, 'one');
+        }
+      });
+      expectConverged(cluster);
+    }),
+    seeds: { test: 6, grade: 12 },
+  },
+  {
+    ...common,
+    id: 'D7',
+    title: 'anti-entropy finishes while clients keep writing, and overwrites none of their puts',
+    nodes: 3,
+    lookAt: 'what can change between the start of a comparison and its end?',
+    ...scriptedScenario((cluster, workload) => {
+      const cold = newKey(cluster);
+      const hotKeys = newKeys(cluster, 3);
+      const [a, b, c] = cold.owners;
+      workload.put(a, cold.key, 'all');
+      updateAndCrashWriter(cluster, [cold.key], cold.owners);
+      cluster.network(fixedLatency(40));
+      const endMs = cluster.nowMs + SETTLE_MS;
+      while (cluster.nowMs < endMs) {
+        for (const node of [b, c]) workload.beginUpdate(node, cluster.draw.pick(hotKeys), 'one');
+        cluster.run(50);
+      }
+      expectAgreement(cluster, [cold.key]);
+      expectConverged(cluster);
+    }),
+    seeds: LONG_RUN,
+  },
+  {
+    id: 'D8',
+    title: 'under any mix of faults, and after a lost disk, owners agree in the end',
+    points: 2,
+    lookAt: 'which fault in the story made these copies differ, and what should have noticed?',
+    seeds: SWARM,
+    ...swarmFor({ hasAntiEntropy: true }),
   },
 ];

@@ -1,12 +1,14 @@
 /** Part F: what three settings of R and W cost, with a partition (CAP) and without one (PACELC). */
 
-import type { ChartSeries, Cluster, NodeId, Scenario } from 'faultlab';
+import type { ChartSeries, NodeId, Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { type Call, describeCall, type Get } from '../checks/history.ts';
-import { newKeys } from '../checks/placement.ts';
+import { without } from '../../kit/nodes.ts';
+import { aboutCall, type Call, describeCall, type Get } from '../checks/history.ts';
+import { setLinkLatency } from '../checks/network.ts';
+import { newKey, newKeys } from '../checks/placement.ts';
 import { MEASUREMENT } from '../checks/seeds.ts';
-import type { LeaderlessContract } from '../checks/types.ts';
-import { BOOT_MS, workloadOf } from '../checks/workload.ts';
+import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
+import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
 import { type Level, NEEDED } from '../contract.ts';
 
 const SETTINGS = [
@@ -17,7 +19,9 @@ const SETTINGS = [
 
 /** The rounds in each of a scenario's three phases. A round is one column of the chart. */
 const ROUNDS = 12;
-const common = { nodes: 3, points: 3, seeds: MEASUREMENT };
+/** The time for a call that does not need the owner that is cut off. */
+const CUT_OFF_LIMIT_MS = 100;
+const common = { nodes: 3, points: 2, seeds: MEASUREMENT };
 
 const mean = (values: readonly number[]) =>
   Math.round(values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length));
@@ -33,14 +37,14 @@ const levelSeries = (name: string, unit: string, read: () => number): ChartSerie
 });
 
 /** The percentage of successful gets that missed an earlier successful put. */
-const percentStale = (cluster: Cluster<LeaderlessContract>, gets: readonly Get[]) =>
+const percentStale = (cluster: LeaderlessCluster, gets: readonly Get[]) =>
   percentOf(
     gets.filter(isOk),
     (get) => workloadOf(cluster).historyOf(get.key).missedBy(get).length > 0,
   );
 
 function expectLatencyBelow(
-  cluster: Cluster<LeaderlessContract>,
+  cluster: LeaderlessCluster,
   call: Call,
   limitMs = Number.POSITIVE_INFINITY,
 ): void {
@@ -49,15 +53,15 @@ function expectLatencyBelow(
     ruleId: 'waits-too-long',
     rule: 'A call does not wait for more owners than its level needs (handout, The contract)',
     evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and took ${Math.round(latencyMsOf(call))} ms; it has to take less than ${limitMs} ms`,
+    about: aboutCall(call),
   });
 }
 
 /** Each setting has a key. In each round, a client at each node writes it and then reads it. */
-function measurePartition(cluster: Cluster<LeaderlessContract>): void {
+function measurePartition(cluster: LeaderlessCluster): void {
   const workload = workloadOf(cluster);
   const { nodes, ids } = cluster;
   const roundMs = 250;
-  const latencyLimitMs = 100;
   const trials = SETTINGS.map((setting) => ({
     ...setting,
     key: newKeys(cluster, 1).join(),
@@ -82,10 +86,10 @@ function measurePartition(cluster: Cluster<LeaderlessContract>): void {
           const basedOn = gets.findLast((get) => get.node === node && isOk(get));
           puts.push(workload.beginPut(node, key, put, { basedOn }));
         }
-      cluster.run(roundMs - BOOT_MS - latencyLimitMs);
+      cluster.run(roundMs - BOOT_MS - CUT_OFF_LIMIT_MS);
       for (const { key, get, gets } of trials)
         gets.push(...nodes.map((node) => workload.beginGet(node, key, get)));
-      cluster.run(latencyLimitMs);
+      cluster.run(CUT_OFF_LIMIT_MS);
     }
     return trials.flatMap(({ puts, gets }) => [
       ...lastRounds(puts, ROUNDS),
@@ -108,7 +112,7 @@ function measurePartition(cluster: Cluster<LeaderlessContract>): void {
   cluster.heal();
   workload.expectSuccess([...before, ...during.filter(canSucceed), ...runPhase()]);
   workload.awaitAll(during);
-  for (const call of during.filter(canSucceed)) expectLatencyBelow(cluster, call, latencyLimitMs);
+  for (const call of during.filter(canSucceed)) expectLatencyBelow(cluster, call, CUT_OFF_LIMIT_MS);
   for (const line of summary) cluster.reportMetric(line);
 }
 
@@ -117,22 +121,11 @@ const FAR_MS = 70;
 /** The round trip to the nearest owner that a level does not need. */
 const LATENCY_LIMITS_MS: Partial<Record<Level, number>> = { one: 2 * NEAR_MS, quorum: 2 * FAR_MS };
 
-function setLinkLatency(
-  cluster: Cluster<LeaderlessContract>,
-  id: NodeId,
-  other: NodeId,
-  ms: number,
-): void {
-  const profile = { minMs: ms, typicalMs: ms, tailChance: 0 };
-  cluster.network(profile, { from: id, to: other });
-  cluster.network(profile, { from: other, to: id });
-}
-
 /**
  * In each round a client writes a new key, and as soon as that has succeeded, another reads it on
  * the near node.
  */
-function measureLatency(cluster: Cluster<LeaderlessContract>): void {
+function measureLatency(cluster: LeaderlessCluster): void {
   const workload = workloadOf(cluster);
   const { n1, n2, n3 } = cluster.ids;
   const roundMs = 500;
@@ -164,6 +157,47 @@ function measureLatency(cluster: Cluster<LeaderlessContract>): void {
   }
 }
 
+/** Each owner in turn is cut off, and then far away. The others must not wait for it. */
+function avoidEachOwner(cluster: LeaderlessCluster): void {
+  const workload = workloadOf(cluster);
+  const { key, owners } = newKey(cluster);
+  const expectFast = (node: NodeId, level: Level, limitMs: number | undefined) => {
+    const basedOn = workload.get(node, key, level);
+    const put = workload.put(node, key, level, { basedOn });
+    for (const call of [basedOn, put]) expectLatencyBelow(cluster, call, limitMs);
+  };
+  cluster.network({ tailChance: 0 });
+  for (const away of owners) {
+    cluster.isolate(away);
+    const doomed = owners.flatMap((node) => [
+      workload.beginPut(node, key, 'all'),
+      workload.beginGet(node, key, 'all'),
+    ]);
+    for (const node of owners) expectFast(node, 'one', CUT_OFF_LIMIT_MS);
+    for (const node of without(owners, away)) {
+      expectFast(node, 'quorum', CUT_OFF_LIMIT_MS);
+      // This part does not need part C, so a sloppy call may fail.
+      const sloppy = [
+        workload.beginGet(node, key, 'sloppy'),
+        workload.beginPut(node, key, 'sloppy'),
+      ];
+      workload.awaitAll(sloppy);
+      for (const call of sloppy.filter(isOk)) expectLatencyBelow(cluster, call, CUT_OFF_LIMIT_MS);
+    }
+    workload.awaitAll(doomed);
+    cluster.heal();
+  }
+  for (const far of owners) {
+    const [a = far, b = far] = without(owners, far);
+    setLinkLatency(cluster, a, b, NEAR_MS);
+    for (const node of [a, b]) setLinkLatency(cluster, node, far, FAR_MS);
+    cluster.run(1000);
+    for (const node of [a, b])
+      for (const level of ['one', 'quorum'] as const)
+        expectFast(node, level, LATENCY_LIMITS_MS[level]);
+  }
+}
+
 export const tradeoffs: readonly Scenario<LeaderlessContract>[] = [
   {
     ...common,
@@ -178,5 +212,13 @@ export const tradeoffs: readonly Scenario<LeaderlessContract>[] = [
     title: 'without a partition, a call waits only for the nearest owners that it needs',
     lookAt: 'are all owners asked at once, and which answer ends the wait?',
     run: measureLatency,
+  },
+  {
+    ...common,
+    id: 'F3',
+    title: 'no call waits for an owner that it does not need, whichever owner that is',
+    nodes: 5,
+    lookAt: 'is one owner asked before the others, or does a call wait behind another?',
+    ...scriptedScenario(avoidEachOwner),
   },
 ];

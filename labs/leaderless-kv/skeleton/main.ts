@@ -7,16 +7,15 @@ import { LogStorage } from './storage.ts';
 
 export default class Program {
   readonly #ring: RingLike;
-  readonly #storage: LogStorage;
   readonly #ready: Promise<ReplicaLike>;
   #replica: ReplicaLike | undefined;
 
   // biome-ignore lint/suspicious/noExplicitAny: the replica chooses its messages
   constructor({ id, peers, call, serve, log, disk }: NodeContext<any, object>) {
     this.#ring = new Ring([id, ...peers].sort());
-    this.#storage = new LogStorage(disk);
-    this.#ready = this.#storage.recover().then(() => {
-      this.#replica = new Replica({ id, peers, call, serve, log }, this.#ring, this.#storage);
+    const storage = new LogStorage(disk);
+    this.#ready = storage.recover().then(() => {
+      this.#replica = new Replica({ id, peers, call, serve, log }, this.#ring, storage);
       return this.#replica;
     });
   }
@@ -31,8 +30,4 @@ export default class Program {
     const ring: RingLike = nodes === undefined ? this.#ring : new Ring(nodes);
     return keys.map((key) => ring.preferenceList(key));
   }
-
-  /** The grader asks for a stored row in which one of these strings occurs. */
-  rowWith = (texts: readonly string[]) =>
-    this.#storage.lines().find((line) => texts.some((text) => line.includes(text)));
 }

@@ -1,0 +1,34 @@
+/** The ways in which nodes are away, each for as long as the contract allows. */
+import type { Cluster, NodeId } from 'faultlab';
+import { crashAll, restartAll } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { AWAY_MS } from '../contract.ts';
+import { BOOT_MS } from './workload.ts';
+
+export const ABSENCES = ['cut', 'crash', 'pause'] as const;
+
+interface Absence {
+  readonly how: (typeof ABSENCES)[number];
+  readonly nodes: readonly NodeId[];
+  /** When the first fault began. @default now */
+  readonly sinceMs?: number;
+}
+
+/** Takes nodes away, calls `meanwhile`, and returns when they are back and have booted. */
+export function keepAway(
+  cluster: Cluster,
+  { how, nodes, sinceMs = cluster.nowMs }: Absence,
+  meanwhile?: () => void,
+): void {
+  if (how === 'cut') cluster.partition(without(cluster.nodes, ...nodes));
+  else if (how === 'crash') crashAll(cluster, nodes);
+  else for (const node of nodes) cluster.pause(node);
+  meanwhile?.();
+  cluster.run(Math.max(0, sinceMs + AWAY_MS - BOOT_MS - cluster.nowMs));
+  if (how === 'cut') cluster.heal();
+  else if (how === 'pause') for (const node of nodes) cluster.resume(node);
+  else {
+    restartAll(cluster, nodes);
+    cluster.run(BOOT_MS);
+  }
+}

@@ -1,0 +1,34 @@
+/** Sets the latency of links, and meters what an idle cluster sends. */
+import type { Cluster, NodeId } from 'faultlab';
+import { QUIET_BYTES_PER_SECOND } from '../contract.ts';
+
+/** The number of keys for which the contract limits traffic. */
+export const MANY_KEYS = 200;
+/** With this latency, a round trip and a write to the disk take just under 200 ms. */
+export const SLOWEST_TIMELY_MS = 92;
+/** The latest that a message may be. */
+export const LATEST_MS = 1000;
+
+const METERED_MS = 10_000;
+
+export const fixedLatency = (ms: number) => ({ minMs: ms, typicalMs: ms, tailChance: 0 });
+
+export function setLinkLatency(cluster: Cluster, a: NodeId, b: NodeId, ms: number): void {
+  cluster.network(fixedLatency(ms), { from: a, to: b });
+  cluster.network(fixedLatency(ms), { from: b, to: a });
+}
+
+/** Checks the traffic of the next 10 s, and returns it in bytes per node and second. */
+export function expectQuiet(cluster: Cluster, situation: string): number {
+  const before = cluster.count('bytes');
+  cluster.run(METERED_MS);
+  const bytesPerNode = (cluster.count('bytes') - before) / cluster.nodes.length;
+  const rate = Math.round(bytesPerNode / (METERED_MS / 1000));
+  cluster.expect(rate <= QUIET_BYTES_PER_SECOND, {
+    kind: 'contract',
+    ruleId: 'chatty',
+    rule: 'While no copies differ, a node sends at most 1000 bytes a second (contract, QUIET_BYTES_PER_SECOND)',
+    evidence: `${situation}, each node sent ${rate} bytes a second`,
+  });
+  return rate;
+}

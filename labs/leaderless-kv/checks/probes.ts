@@ -1,0 +1,143 @@
+/**
+ * Checks that provoke what a clause promises, after or during any faults of the swarm. Each first
+ * works out whether the promise applies.
+ */
+import type { Connectivity, NodeId } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import { ANSWER_MS, FORGET_MS, type Level, NEEDED, SETTLE_MS, SPREAD_MS } from '../contract.ts';
+import { copiesOn, expectAgreement, expectRepaired, expectSpread, replaceDisk } from './copies.ts';
+import { newKey, ownersOf } from './placement.ts';
+import { expectNotStored, FORGOTTEN } from './tables.ts';
+import type { LeaderlessCluster } from './types.ts';
+import { workloadOf } from './workload.ts';
+
+/** The parts that a store is taken to have, besides part B. */
+export interface Scope {
+  readonly hasHandoff?: boolean;
+  readonly hasAntiEntropy?: boolean;
+  readonly hasDeletes?: boolean;
+}
+
+export const scopeOf = (cluster: LeaderlessCluster) => cluster.state<Scope>('scope', () => ({}));
+
+/** A get repairs what the later checks look for, so only this share of the keys is read early. */
+const EARLY_READ_CHANCE = 0.3;
+const EARLY_READS_MAX = 3;
+
+const keysOf = (cluster: LeaderlessCluster) => [...workloadOf(cluster).histories.keys()];
+
+const earlyReadKeysOf = (cluster: LeaderlessCluster) =>
+  keysOf(cluster)
+    .filter(() => cluster.draw.chance(EARLY_READ_CHANCE))
+    .slice(0, EARLY_READS_MAX);
+
+const levelsOf = (cluster: LeaderlessCluster): Level[] =>
+  scopeOf(cluster).hasHandoff ? ['one', 'quorum', 'all', 'sloppy'] : ['one', 'quorum', 'all'];
+
+export const fullConnectivity = ({ nodes }: LeaderlessCluster): Connectivity => ({
+  running: nodes,
+  reaches: () => true,
+  areConnected: () => true,
+  remainingMs: () => Number.POSITIVE_INFINITY,
+});
+
+/** Lets the 10 s for handoff and anti-entropy pass, once for all checks of a run. */
+export function awaitSettled(cluster: LeaderlessCluster): void {
+  cluster.state('settled', () => cluster.run(SETTLE_MS));
+}
+
+/** Every running node reads and writes a new key, at each level for which it reaches enough. */
+export function probeAvailability(cluster: LeaderlessCluster, connectivity: Connectivity): void {
+  if (connectivity.running.length === 0) return;
+  const workload = workloadOf(cluster);
+  const { key, owners } = newKey(cluster);
+  const canSucceed = (node: NodeId, level: Level) => {
+    const eligible = level === 'sloppy' ? cluster.nodes : owners;
+    const reached = eligible.filter((other) => connectivity.areConnected(node, other));
+    return eligible.includes(node) && reached.length >= NEEDED[level];
+  };
+  workload.expectSuccess(
+    connectivity.running.flatMap((node) =>
+      levelsOf(cluster)
+        .filter((level) => canSucceed(node, level))
+        .flatMap((level) => [
+          workload.beginGet(node, key, level),
+          workload.beginPut(node, key, level),
+        ]),
+    ),
+  );
+}
+
+/** Reads keys where it is certain which owners answer: all three, or two without the third. */
+export function probeReadRepair(cluster: LeaderlessCluster, connectivity: Connectivity): void {
+  for (const key of earlyReadKeysOf(cluster)) {
+    if (connectivity.running.length === 0 || connectivity.remainingMs() < ANSWER_MS + SPREAD_MS)
+      return;
+    const owners = ownersOf(cluster, key);
+    const reader = cluster.draw.pick(owners);
+    const answering = owners.filter((owner) => connectivity.areConnected(reader, owner));
+    const canOthersAnswer = without(owners, ...answering).some((other) =>
+      answering.some((owner) => connectivity.areConnected(owner, other)),
+    );
+    if (answering.length < NEEDED.quorum || canOthersAnswer) continue;
+    const before = copiesOn(cluster, key, answering);
+    const get = workloadOf(cluster).get(reader, key, answering.length === 3 ? 'all' : 'quorum');
+    expectRepaired(cluster, get, { answering, before });
+  }
+}
+
+/** Owners agree. In part D one of them may then lose its disk, and they have to agree again. */
+export function probeConvergence(cluster: LeaderlessCluster): void {
+  awaitSettled(cluster);
+  expectAgreement(cluster);
+  if (scopeOf(cluster).hasDeletes || cluster.draw.chance(0.5)) return;
+  const node = cluster.draw.pick(cluster.nodes);
+  const workload = workloadOf(cluster);
+  cluster.isolate(node);
+  replaceDisk(cluster, node);
+  const keys = keysOf(cluster).filter((key) => ownersOf(cluster, key).includes(node));
+  workload.expectSuccess(keys.slice(0, 2).map((key) => workload.beginPut(node, key, 'one')));
+  cluster.heal();
+  cluster.run(SETTLE_MS);
+  expectAgreement(cluster);
+}
+
+/** Deletes the values of some keys. These are forgotten, as are the keys that were deleted before. */
+export function probeForgetting(cluster: LeaderlessCluster): void {
+  if (cluster.draw.chance(0.5)) return;
+  const workload = workloadOf(cluster);
+  const deleted = keysOf(cluster).filter((key) => {
+    const node = cluster.draw.pick(ownersOf(cluster, key));
+    const basedOn = workload.get(node, key, 'all');
+    const last = workload.historyOf(key).puts.at(-1);
+    if (basedOn.values.length === 0)
+      return last?.value === null && last.answer?.ok && last.readValues.length > 0;
+    if (cluster.draw.chance(0.3)) return false;
+    workload.put(node, key, 'all', { basedOn, isDelete: true });
+    return true;
+  });
+  cluster.run(FORGET_MS);
+  expectNotStored(cluster, cluster.nodes, deleted, FORGOTTEN);
+}
+
+/** Every owner adds a value to each key, which shows a dot that is used for the second time. */
+export function probeVisibility(cluster: LeaderlessCluster): void {
+  const workload = workloadOf(cluster);
+  const copies = keysOf(cluster).flatMap((key) =>
+    ownersOf(cluster, key).map((node) => ({ node, key })),
+  );
+  const readAll = (level: Level) =>
+    workload.expectSuccess(copies.map(({ node, key }) => workload.beginGet(node, key, level)));
+  readAll('one');
+  workload.expectSuccess(copies.map(({ node, key }) => workload.beginPut(node, key, 'quorum')));
+  readAll('all');
+}
+
+export function probeReplication(cluster: LeaderlessCluster): void {
+  awaitSettled(cluster);
+  const { key, owners } = newKey(cluster);
+  const level = cluster.draw.pick(levelsOf(cluster));
+  const node = cluster.draw.pick(level === 'sloppy' ? cluster.nodes : owners);
+  workloadOf(cluster).put(node, key, level);
+  expectSpread(cluster, key);
+}

@@ -1,0 +1,96 @@
+/** The swarm of each part: it makes the calls that the part knows, and checks its clauses. */
+import { type Draw, type NodeId, swarm } from 'faultlab';
+import { OWNERS } from '../contract.ts';
+import { type ClauseId, clauses } from './clauses.ts';
+import { envelope, type Operation } from './envelope.ts';
+import { isRunning, newKeys, preferenceListOf } from './placement.ts';
+import { type Scope, scopeOf } from './probes.ts';
+import { withOddText } from './texts.ts';
+import type { LeaderlessCluster, LeaderlessContract } from './types.ts';
+import { workloadOf } from './workload.ts';
+
+const COLD_KEYS = 20;
+
+/** Earlier checks repair copies, so those that need the damage come first. */
+const CHECK_ORDER: readonly ClauseId[] = [
+  'availability',
+  'read-repair',
+  'handoff',
+  'only-owners',
+  'convergence',
+  'forgetting',
+  'visibility',
+  'replication',
+];
+
+const keysOf = (cluster: LeaderlessCluster) =>
+  cluster.state('swarm keys', () => {
+    const [hot = '', odd = '', ...cold] = newKeys(cluster, COLD_KEYS + 2);
+    return {
+      hot: [hot],
+      longer: [`${hot}0`],
+      odd: [withOddText(odd)],
+      builtIn: ['constructor'],
+      any: cold,
+    };
+  });
+
+const isAnyRunning = (cluster: LeaderlessCluster) =>
+  cluster.nodes.some((node) => isRunning(cluster, node));
+
+function operate(cluster: LeaderlessCluster, operation: Operation, draw: Draw): NodeId | undefined {
+  const { what, level, place, context } = operation;
+  if (!isAnyRunning(cluster)) return undefined;
+  const key = draw.pick(keysOf(cluster)[operation.key]);
+  const callable = preferenceListOf(cluster, key).slice(0, level === 'sloppy' ? undefined : OWNERS);
+  const node = callable[place % callable.length];
+  if (node === undefined || !isRunning(cluster, node)) return undefined;
+  const workload = workloadOf(cluster);
+  const options = {
+    isDelete: what === 'delete' || what === 'remove',
+    ...(operation.key === 'odd' && { textOf: withOddText }),
+  };
+  if (what === 'get') workload.beginGet(node, key, level);
+  else if (what === 'update' || what === 'remove') workload.beginUpdate(node, key, level, options);
+  else {
+    const gets = context === 'none' ? [] : workload.historyOf(key).gets;
+    const basedOn = context === 'any' && gets.length > 0 ? draw.pick(gets) : gets.at(-1);
+    workload.beginPut(node, key, level, { ...options, basedOn });
+  }
+  return node;
+}
+
+/** The nodes of the busiest key: its owners, its stand-ins, and the pairs that make a quorum. */
+function groupsOf(cluster: LeaderlessCluster): NodeId[][] {
+  if (!isAnyRunning(cluster)) return [];
+  const [key = ''] = keysOf(cluster).hot;
+  const list = preferenceListOf(cluster, key);
+  const [a, b, c, ...standIns] = list;
+  return [[a, b, c], standIns, [a, b], [c, ...standIns.slice(0, 1)], [a, ...standIns]];
+}
+
+export function swarmFor(scope: Scope) {
+  const { inputs } = envelope;
+  const skipped = new Set<string>([
+    ...(scope.hasHandoff ? [] : ['sloppy', 'handoff', 'only-owners']),
+    ...(scope.hasAntiEntropy ? [] : ['convergence']),
+    ...(scope.hasDeletes ? [] : ['delete', 'remove', 'forgetting']),
+  ]);
+  const applies = (name: string) => !skipped.has(name);
+  return swarm<LeaderlessContract, Operation>({
+    envelope: {
+      ...envelope,
+      inputs: { ...inputs, what: inputs.what.filter(applies), level: inputs.level.filter(applies) },
+    },
+    clauses: CHECK_ORDER.filter(applies).flatMap((id) => clauses.filter((each) => each.id === id)),
+    prepare(cluster) {
+      Object.assign(scopeOf(cluster), scope);
+      // Keys are drawn before anything else, so that they stay the same when a plan is shrunk.
+      keysOf(cluster);
+    },
+    operate,
+    targets: (cluster) => groupsOf(cluster)[0] ?? [],
+    groups: groupsOf,
+    scale: { startMs: [100, 1000], operations: [5, 15, 40, 80] },
+  });
+}

@@ -1,0 +1,95 @@
+/**
+ * Checks of what a node keeps in its tables. They read the log that the given `storage.ts` has
+ * written to the simulated disk, so the submission has no say in the answer. A search for text
+ * names the guilty row. A count of bytes also finds rows that are encoded.
+ */
+import type { Cluster, Failure, NodeId } from 'faultlab';
+import { formatText, occursIn } from './texts.ts';
+
+export type Rule = Pick<Failure, 'ruleId' | 'rule'>;
+
+export const ONLY_OWNERS: Rule = {
+  ruleId: 'hint-kept',
+  rule: '10 s after the faults, only the owners of a key store its values (handout, The contract)',
+};
+
+export const FORGOTTEN: Rule = {
+  ruleId: 'not-forgotten',
+  rule: '60 s after all owners have its delete, no node stores a key (contract, FORGET_MS)',
+};
+
+const LOG_FILE = 'tables';
+
+interface Row {
+  readonly table: string;
+  readonly name: string;
+  /** The line of the log that set the row. */
+  readonly line: string;
+}
+
+/** The rows that a node would find at its next boot, if all its writes were synced. */
+function rowsOn(cluster: Cluster, node: NodeId): Row[] {
+  const rows = new Map<string, Row>();
+  for (const line of (cluster.readFile(node, LOG_FILE) ?? '').split('\n').slice(0, -1)) {
+    const [table, name, ...content]: unknown[] = JSON.parse(line);
+    const id = JSON.stringify([table, name]);
+    if (content.length === 0) rows.delete(id);
+    else rows.set(id, { table: String(table), name: String(name), line });
+  }
+  return [...rows.values()];
+}
+
+const describeRow = ({ table, name }: Row) =>
+  `the row "${formatText(name)}" of its table "${formatText(table)}"`;
+
+const sizeOf = (rows: readonly Row[]) => rows.reduce((sum, { line }) => sum + line.length, 0);
+
+export const tableBytesOn = (cluster: Cluster, node: NodeId) => sizeOf(rowsOn(cluster, node));
+
+/** Whether a key or a value occurs in a table of this node. */
+export const stores = (cluster: Cluster, node: NodeId, text: string) =>
+  rowsOn(cluster, node).some(({ line }) => occursIn(line, text));
+
+/** Runs until `condition` holds, or for `withinMs`. Reading tables after every event is too slow. */
+export function pollUntil(
+  cluster: Cluster,
+  condition: () => boolean,
+  { everyMs, withinMs }: { readonly everyMs: number; readonly withinMs: number },
+): void {
+  const endMs = cluster.nowMs + withinMs;
+  while (cluster.nowMs + everyMs <= endMs && !condition()) cluster.run(everyMs);
+}
+
+/** Checks that none of these keys or values occurs in a table of these nodes. */
+export function expectNotStored(
+  cluster: Cluster,
+  nodes: readonly NodeId[],
+  texts: readonly string[],
+  rule: Rule,
+): void {
+  for (const node of nodes)
+    for (const row of rowsOn(cluster, node)) {
+      const text = texts.find((each) => occursIn(row.line, each));
+      if (text === undefined) continue;
+      const evidence = `${node} still stores ${formatText(text)}, in ${describeRow(row)}`;
+      cluster.fail({ kind: 'liveness', ...rule, evidence });
+    }
+}
+
+/** Checks the size of all rows of a node. `reason` says in the evidence why the limit applies. */
+export function expectRoomFreed(
+  cluster: Cluster,
+  node: NodeId,
+  { bytesMax, reason }: { readonly bytesMax: number; readonly reason: string },
+): void {
+  const rows = rowsOn(cluster, node);
+  const [largest] = rows.toSorted((a, b) => b.line.length - a.line.length);
+  if (largest === undefined || sizeOf(rows) <= bytesMax) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'takes-room',
+    rule: 'What must leave the tables takes no room there, however it is written (handout, The contract)',
+    evidence: `${reason}, and its tables still take ${sizeOf(rows)} bytes, where ${Math.round(bytesMax)} are allowed; the largest is ${describeRow(largest)}`,
+    lookAt: 'what is this row for, and what removes it?',
+  });
+}

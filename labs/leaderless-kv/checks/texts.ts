@@ -1,0 +1,32 @@
+/**
+ * The texts of keys and values. Most are only a tag, such as `cart3630` or `jam-4`. Odd and long
+ * ones begin with a tag, by which they are found in rows and named in evidence.
+ */
+import type { Draw } from 'faultlab';
+
+const TAG = /^(cart|[a-z]+-)\d+\b/;
+const LETTERS = [...'bcdfghjklmnpqstvwxz'];
+
+/** Keys at the start, in the middle and at the end of the range of the given `hash`. */
+export const EXTREME_KEYS = ['cart2gvbggf', 'cartf4och87', 'cartiwhfwpo'];
+
+/** Appends every character that a store might use as a separator or forget to escape. */
+export const withOddText = (tag: string) => `${tag} a:b/c|d,e;f#g@h.i=J_"k"\\\t\n\0é🛒 `;
+
+/** Returns a function that pads a tag with random letters, which no encoding shortens much. */
+export const paddedTo = (length: number, draw: Draw) => (tag: string) =>
+  `${tag} ${Array.from({ length: length - tag.length - 1 }, () => draw.pick(LETTERS)).join('')}`;
+
+export const tagOf = (text: string) => TAG.exec(text)?.[0] ?? text;
+
+/** `jam-4…` for a long text, and `""` for the empty one. */
+export function formatText(text: string): string {
+  const short = tagOf(text).slice(0, 40);
+  return text === '' ? '""' : short === text ? text : `${short}…`;
+}
+
+/** Whether a line of a table has this text's tag. `jam-4` does not occur in `jam-41`. */
+export function occursIn(line: string, text: string): boolean {
+  const [, ...rests] = line.split(tagOf(text));
+  return text !== '' && rests.some((rest) => !/^\d/.test(rest));
+}

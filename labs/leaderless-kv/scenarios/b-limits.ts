@@ -1,0 +1,199 @@
+/** Part B at the limits of the contract: late messages, long absences, odd texts, long histories. */
+
+import type { Scenario } from 'faultlab';
+import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
+import { ABSENCES, keepAway } from '../checks/absences.ts';
+import { expectShortContext } from '../checks/contexts.ts';
+import { copiesOn, expectSpread } from '../checks/copies.ts';
+import { fixedLatency, LATEST_MS, SLOWEST_TIMELY_MS } from '../checks/network.ts';
+import { newKey, ownersOf } from '../checks/placement.ts';
+import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
+import { swarmFor } from '../checks/swarm.ts';
+import { paddedTo, withOddText } from '../checks/texts.ts';
+import type { LeaderlessContract } from '../checks/types.ts';
+import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
+import { AWAY_MS, FORGET_MS, SETTLE_MS } from '../contract.ts';
+
+/** More siblings and more incarnations than a store is likely to cap. */
+const MANY_SIBLINGS = 110;
+const MANY_RESTARTS = 35;
+
+export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
+  {
+    id: 'B11',
+    title: 'a late or doubled reply counts once, and only for the call that asked',
+    points: 2,
+    nodes: 5,
+    lookAt: 'are replies counted, or the owners that sent them, and which call is a reply for?',
+    ...scriptedScenario((cluster, workload) => {
+      const { key, owners } = newKey(cluster);
+      const [a, b, c] = owners;
+      const getAndPut = (level: 'quorum' | 'all') => [
+        workload.beginGet(a, key, level),
+        workload.beginPut(a, key, level),
+      ];
+      for (const lateMs of [50, 150, 300, 600, LATEST_MS]) {
+        cluster.note(`${c} is silent; ${b} gets all messages twice, and is ${lateMs} ms late`);
+        cluster.filter(({ from, to }) => {
+          if (from === c || to === c) return 'drop';
+          return from === b ? lateMs : 'duplicate';
+        });
+        workload.awaitAll(getAndPut('all'));
+        cluster.note(`messages to ${a} are ${lateMs} ms late`);
+        cluster.filter(({ to }) => (to === a ? lateMs : undefined));
+        const earlier = getAndPut('quorum');
+        cluster.run(25);
+        if (lateMs === 300 || lateMs === LATEST_MS) {
+          cluster.crash(a);
+          cluster.restart(a);
+          cluster.run(BOOT_MS);
+        }
+        cluster.note(`nothing leaves ${a} any more, but the late replies still arrive`);
+        cluster.filter(({ from }) => (from === a ? 'drop' : undefined));
+        workload.awaitAll([...earlier, ...getAndPut('quorum')]);
+        cluster.filter(undefined);
+        workload.update(c, key, 'all');
+        cluster.run(SETTLE_MS);
+      }
+      cluster.note('every message is a second late');
+      cluster.filter(() => LATEST_MS);
+      workload.awaitAll([...getAndPut('quorum'), ...getAndPut('all')]);
+    }),
+    seeds: LONG_RUN,
+  },
+  {
+    id: 'B12',
+    title: 'a call succeeds as soon as its owners are back, and also if they are slow',
+    points: 2,
+    nodes: 5,
+    lookAt: 'what do failed calls leave behind, and how long does a request wait for its reply?',
+    ...scriptedScenario((cluster, workload) => {
+      const { key, owners } = newKey(cluster);
+      const [a, b, c] = owners;
+      const callAllOwners = (level: 'quorum' | 'all') =>
+        workload.expectSuccess(
+          owners.flatMap((node) => [
+            workload.beginGet(node, key, level),
+            workload.beginPut(node, key, level),
+          ]),
+        );
+      for (const how of ABSENCES) {
+        keepAway(cluster, { how, nodes: [b, c] }, () => {
+          const endMs = cluster.nowMs + AWAY_MS - 400;
+          while (cluster.nowMs < endMs) {
+            workload.beginGet(a, key, 'all');
+            workload.beginPut(a, key, 'quorum', { basedOn: workload.get(a, key, 'one') });
+            cluster.run(cluster.draw.int(100, 250));
+          }
+        });
+        callAllOwners('all');
+        cluster.run(SETTLE_MS);
+      }
+      cluster.network(fixedLatency(SLOWEST_TIMELY_MS));
+      for (const level of ['quorum', 'all'] as const) callAllOwners(level);
+    }),
+    seeds: LONG_RUN,
+  },
+  {
+    id: 'B13',
+    title: 'any text can be a key or a value, and keys do not affect each other',
+    points: 1,
+    nodes: 5,
+    lookAt: 'where is a key or a value split, joined, used as a member name, or tested for truth?',
+    ...scriptedScenario((cluster, workload) => {
+      const { key } = newKey(cluster);
+      const long = paddedTo(5000, cluster.draw);
+      const cases = [
+        { key, textOf: () => '' },
+        { key: `${key}0`, textOf: withOddText },
+        { key: key.toUpperCase(), textOf: long },
+        { key: newKey(cluster, withOddText).key, textOf: withOddText },
+        { key: newKey(cluster, long).key, textOf: withOddText },
+        { key: 'constructor', textOf: withOddText },
+      ].map((each) => ({ ...each, owners: cluster.draw.shuffle(ownersOf(cluster, each.key)) }));
+      for (const { key, textOf, owners } of cases)
+        for (const node of owners.slice(0, 1)) workload.update(node, key, 'all', { textOf });
+      powerFailure(cluster);
+      cluster.run(BOOT_MS);
+      for (const { key, owners } of cases)
+        for (const node of owners) {
+          copiesOn(cluster, key, owners);
+          workload.update(node, key, 'quorum');
+          expectSpread(cluster, key);
+        }
+    }),
+    seeds: LONG_RUN,
+  },
+  {
+    id: 'B14',
+    title: 'nothing is cut short: many siblings, many restarts, and a context that is old',
+    points: 2,
+    nodes: 3,
+    lookAt: 'what is capped, pruned, or kept only in memory?',
+    ...scriptedScenario((cluster, workload) => {
+      const { key, owners } = newKey(cluster);
+      const [a, b, c] = owners;
+      workload.put(a, key, 'all');
+      const oldGet = workload.get(b, key, 'all');
+      for (let i = 0; i < MANY_SIBLINGS; i++) workload.put(i % 10 === 0 ? b : a, key, 'all');
+      expectShortContext(cluster, workload.get(c, key, 'all'));
+      powerFailure(cluster);
+      cluster.run(2 * FORGET_MS);
+      workload.put(a, key, 'all', { basedOn: oldGet });
+      copiesOn(cluster, key, owners);
+      for (const node of owners) workload.update(node, key, 'all');
+      for (const node of owners) workload.put(node, key, 'all');
+      keepAway(cluster, { how: 'cut', nodes: [c] }, () => {
+        for (let i = 0; i < MANY_RESTARTS; i++) {
+          for (const node of [a, b]) workload.update(node, key, 'quorum');
+          crashAll(cluster, [a, b]);
+          restartAll(cluster, [a, b]);
+          cluster.run(BOOT_MS);
+        }
+      });
+      workload.get(c, key, 'all');
+    }),
+    seeds: MEASUREMENT,
+  },
+  {
+    id: 'B15',
+    title: 'a crash at any write, fsync or message loses no put, and no later one',
+    points: 1,
+    nodes: 3,
+    lookAt: 'what has left this node, or reached its disk, without the rest of the same put?',
+    sweep: ['write', 'fsync', 'send'],
+    seeds: { test: 2, grade: 4 },
+    run(cluster) {
+      const workload = workloadOf(cluster);
+      const reboot = () => {
+        restartAll(cluster);
+        cluster.run(BOOT_MS);
+      };
+      for (const node of cluster.nodes) cluster.onCrash(node, cluster.seed % 2 ? 'lose' : 'torn');
+      cluster.run(BOOT_MS);
+      const { key, owners } = newKey(cluster);
+      const [a, b] = owners;
+      // The other owners are done with a put before the disk of its coordinator is.
+      cluster.disk(a, { writeMs: 10, fsyncMs: 10 });
+      for (const node of [a, a, b]) {
+        reboot();
+        workload.beginUpdate(node, key, 'quorum');
+        cluster.run(BOOT_MS);
+      }
+      for (const node of owners) cluster.disarm(node);
+      reboot();
+      for (const node of owners) workload.put(node, key, 'one');
+      crashAll(cluster);
+      reboot();
+      workload.get(b, key, 'all');
+    },
+  },
+  {
+    id: 'B16',
+    title: 'under any mix of faults, quorums keep all their promises',
+    points: 3,
+    lookAt: 'which fault in the story came just before the first wrong row or message?',
+    seeds: SWARM,
+    ...swarmFor({}),
+  },
+];

@@ -1,0 +1,172 @@
+/** Part E: removing tombstones must free their room, and must take nothing else with it. */
+
+import type { NodeId, Scenario } from 'faultlab';
+import { powerFailure } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { keepAway } from '../checks/absences.ts';
+import { expectAgreement, expectConverged, expectHandedOff } from '../checks/copies.ts';
+import { expectQuiet, MANY_KEYS } from '../checks/network.ts';
+import { newKey, newKeys, ownersOf, preferenceListOf } from '../checks/placement.ts';
+import { LONG_RUN } from '../checks/seeds.ts';
+import {
+  expectNotStored,
+  expectRoomFreed,
+  FORGOTTEN,
+  pollUntil,
+  stores,
+  tableBytesOn,
+} from '../checks/tables.ts';
+import { paddedTo, withOddText } from '../checks/texts.ts';
+import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
+import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
+import { FORGET_MS, type Level, SETTLE_MS, SPREAD_MS } from '../contract.ts';
+
+const DELETED_KEYS = 40;
+/** Keys this long outweigh the counters and hashes that a store may keep for good. */
+const LONG_KEY_CHARS = 600;
+const REMAINING_SHARE = 1 / 4;
+const BOOKKEEPING_BYTES = 2000;
+const DELETE = { isDelete: true };
+
+/** Deletes all values of these keys, each on the node that `nodeOf` names. */
+function deleteAll(
+  cluster: LeaderlessCluster,
+  keys: readonly string[],
+  level: Level,
+  nodeOf = (key: string): NodeId => preferenceListOf(cluster, key)[0],
+): void {
+  const workload = workloadOf(cluster);
+  const gets = workload.expectSuccess(
+    keys.map((key) => workload.beginGet(preferenceListOf(cluster, key)[0], key, 'all')),
+  );
+  workload.expectSuccess(
+    gets.map((basedOn) =>
+      workload.beginPut(nodeOf(basedOn.key), basedOn.key, level, { basedOn, ...DELETE }),
+    ),
+  );
+  cluster.run(SPREAD_MS);
+}
+
+/** Two nodes take a sloppy put of each key, as owners or as stand-ins, and hand them off. */
+function putThroughPair(cluster: LeaderlessCluster, keys: readonly string[]): void {
+  const workload = workloadOf(cluster);
+  const { n1, n2 } = cluster.ids;
+  cluster.partition([n1, n2], without(cluster.nodes, n1, n2));
+  workload.expectSuccess(keys.map((key) => workload.beginPut(n1, key, 'sloppy')));
+  cluster.heal();
+  expectHandedOff(cluster);
+}
+
+export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
+  {
+    id: 'E7',
+    title: 'deleted keys take no room on any node, though they are read and the power fails',
+    points: 2,
+    nodes: 5,
+    lookAt: 'which rows does a key cause on each node, and what restarts the wait for their end?',
+    ...scriptedScenario((cluster, workload) => {
+      const { nodes, ids, draw } = cluster;
+      const emptyBytes = nodes.map((node) => tableBytesOn(cluster, node));
+      const keys = newKeys(cluster, DELETED_KEYS)
+        .map(withOddText)
+        .map(paddedTo(LONG_KEY_CHARS, draw));
+      const readKeys = keys.slice(0, 3);
+      const read = (key: string) =>
+        workload.expectSuccess(nodes.map((node) => workload.beginGet(node, key, 'sloppy')));
+      // The first key is deleted without ever having had a value.
+      putThroughPair(cluster, keys.slice(1));
+      deleteAll(cluster, keys.slice(0, DELETED_KEYS / 2), 'all');
+      deleteAll(cluster, keys.slice(DELETED_KEYS / 2), 'sloppy', () => ids.n2);
+      cluster.note(`${keys.length} keys are deleted`);
+      const deletedBytes = nodes.map((node) => tableBytesOn(cluster, node));
+      const endMs = cluster.nowMs + FORGET_MS;
+      for (let turn = 1; turn <= 4; turn++) {
+        cluster.run(FORGET_MS / 6 - 777);
+        // A get while the owners are forgetting a key may hand one of them the tombstone again.
+        for (const key of readKeys)
+          if (ownersOf(cluster, key).every((owner) => stores(cluster, owner, key))) read(key);
+        if (turn === 4 && cluster.seed % 2 === 0) powerFailure(cluster);
+      }
+      cluster.run(endMs - cluster.nowMs);
+      expectNotStored(cluster, nodes, keys, FORGOTTEN);
+      for (const [i, node] of nodes.entries()) {
+        const [before = 0, after = 0] = [emptyBytes[i], deletedBytes[i]];
+        expectRoomFreed(cluster, node, {
+          bytesMax: before + REMAINING_SHARE * Math.max(0, after - before) + BOOKKEEPING_BYTES,
+          reason: `a minute ago, when all keys were deleted, ${node} had ${after} bytes in rows`,
+        });
+      }
+      cluster.note('clients read keys that are forgotten');
+      for (const key of readKeys) read(key);
+      cluster.run(FORGET_MS);
+      expectNotStored(cluster, nodes, readKeys, FORGOTTEN);
+    }),
+    seeds: LONG_RUN,
+  },
+  {
+    id: 'E8',
+    title: 'the end of a tombstone takes no value with it, and no later tombstone',
+    points: 1,
+    nodes: 3,
+    lookAt: 'is the row that is removed still the one whose time has run out?',
+    ...scriptedScenario((cluster, workload) => {
+      const { key: first, owners } = newKey(cluster);
+      const [a, b, c] = owners;
+      const [revived = '', deletedTwice = '', halfDeleted = '', empty = ''] = newKeys(cluster, 4);
+      workload.populate([first, revived, deletedTwice, halfDeleted]);
+      workload.put(a, empty, 'all', { textOf: () => '' });
+      workload.update(a, first, 'all', DELETE);
+      const endMs = cluster.nowMs + FORGET_MS + SETTLE_MS;
+      // These tombstones would end 4 s after the first, which shows how long they live.
+      cluster.run(4000);
+      for (const key of [revived, deletedTwice]) {
+        workload.update(a, key, 'all', DELETE);
+        workload.put(b, key, 'all');
+      }
+      const basedOn = workload.get(a, halfDeleted, 'all');
+      workload.put(b, halfDeleted, 'all');
+      workload.put(a, halfDeleted, 'all', { basedOn, ...DELETE });
+
+      const forgetful = () => owners.find((owner) => !stores(cluster, owner, first));
+      pollUntil(cluster, () => forgetful() !== undefined, { everyMs: 100, withinMs: FORGET_MS });
+      const writer = forgetful() ?? a;
+      cluster.note(`${writer} puts ${first} again, while others may still have its tombstone`);
+      workload.put(writer, first, 'all');
+      keepAway(cluster, { how: 'cut', nodes: [c] }, () =>
+        workload.update(a, deletedTwice, 'quorum', DELETE),
+      );
+      expectConverged(cluster);
+      cluster.run(Math.max(0, endMs - cluster.nowMs));
+      expectAgreement(cluster);
+    }),
+  },
+  {
+    id: 'E9',
+    title: 'owners that agree send little, with tombstones and after their end',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 5],
+    lookAt: 'do handoff, a delete and the removal of a row each update the hashes?',
+    ...scriptedScenario((cluster, workload) => {
+      const keys = newKeys(cluster, MANY_KEYS).map((key) => `${key}/of/a/customer`);
+      workload.populate(keys);
+      putThroughPair(cluster, keys.slice(0, MANY_KEYS / 2));
+      deleteAll(
+        cluster,
+        keys.filter((_, i) => i % 2 === 0),
+        'all',
+      );
+      const forgottenAtMs = cluster.nowMs + FORGET_MS;
+      cluster.run(SETTLE_MS);
+      expectQuiet(cluster, `from 10 s after half of ${MANY_KEYS} keys were deleted`);
+      cluster.run(forgottenAtMs - cluster.nowMs);
+      // This node computes its hashes anew, and the others have removed keys from theirs.
+      cluster.crash(cluster.ids.n3);
+      cluster.restart(cluster.ids.n3);
+      cluster.run(BOOT_MS + SETTLE_MS);
+      expectQuiet(cluster, `from 70 s after half of ${MANY_KEYS} keys were deleted`);
+      expectAgreement(cluster);
+    }),
+    seeds: LONG_RUN,
+  },
+];
