@@ -80,7 +80,7 @@ test('an invalid hunt is rejected with a suggestion', async () => {
 test('a part selects its scenarios, and those that the time did not reach are named', async () => {
   const { code, text } = await run('crdt', ['c'], { seed: 1, for: 0, solution: true });
   expect(code).toBe(0);
-  expect(text).toMatch(/from seed 1 on: C1( C\d+)+\n/);
+  expect(text).toMatch(/from seed 1 on: C1( C\d+)+ H3\n/);
   expect(text).toMatch(/Not reached in this time: C2.*\nTo go on: lab hunt crdt C2.* --solution/);
 });
 

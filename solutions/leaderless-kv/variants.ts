@@ -64,7 +64,7 @@ const variants: readonly Variant[] = [
     name: 'before-part-d',
     what: 'Parts B, C and F can be passed without anti-entropy.',
     edit: [inReplica('void this.#syncWith(peer, [ROOT]);', ';')],
-    mayFail: notYet('D1 D2 D3 D4 D5 D6 D7 D8 E2 E4 E5 E8 E10 H6 H7 H8 H9', 'anti-entropy'),
+    mayFail: notYet('D1 D2 D3 D4 D5 D6 D7 D8 E2 E4 E5 E8 E9 E10 H6 H7 H8 H9', 'anti-entropy'),
   },
 ];
 
