@@ -28,7 +28,8 @@ test('the contract states the envelope, and the clauses by precondition', () => 
     "**What the grader does:**
 
     - It runs 3 to 5 acceptors and up to 1 client.
-    - Acceptors crash at any point, and restart. Messages are up to 1.5 s late, and out of order.
+    - Acceptors crash at any point, and restart.
+    - Messages are up to 1.5 s late, and out of order.
     - Faults overlap. All faults are over 10 s after the first began.
     - Bytes in a value: 0 to 2,000.
     - Levels: one, all.
