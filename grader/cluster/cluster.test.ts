@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { outputsOf, runOnce } from '../testing/run.ts';
+import { nodeSource, outputsOf, runOnce } from '../testing/run.ts';
 import type { Cluster } from './interface.ts';
 
 /** n1 calls n2 every 50 ms. n2 emits the requests that arrive, and n1 emits the outcomes. */
@@ -249,4 +249,23 @@ test('a scenario reads the files of a node, also while it is down', async () => 
     },
   );
   expect(texts).toEqual(['café unsynced', undefined, 'café']);
+});
+
+test('an exception in a filter is the fault of the lab, not of the sender', async () => {
+  const { result } = await runOnce({
+    files: nodeSource(`start() {
+      this.c.serve('ping', () => {});
+      this.c.call(this.c.peers[0], 'ping', 1).catch(() => {});
+    }`),
+    run(cluster) {
+      cluster.filter(() => {
+        throw new Error('a slip in the lab');
+      });
+      cluster.run(10);
+    },
+  });
+  expect(result).toMatchObject({
+    verdict: 'undecided',
+    undecided: expect.stringContaining('a slip in the lab'),
+  });
 });

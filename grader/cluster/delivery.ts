@@ -7,7 +7,7 @@
 import type { NodeId } from '../node.ts';
 import type { DeliveryScheduler } from '../sim/delivery-scheduler.ts';
 import { isClient, peersOf } from '../sim/names.ts';
-import type { SimNetwork, WireMessage } from '../sim/network.ts';
+import type { FilterDecision, SimNetwork, WireMessage } from '../sim/network.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { SimProcess } from './process.ts';
 import type { RpcCall } from './process-environment.ts';
@@ -157,7 +157,7 @@ export class Delivery {
     const from = message.from.index;
     const to = message.to.index;
     const ordinal = network.nextOrdinal(from, to);
-    const decision = message.wire && network.filter?.(message.wire);
+    const decision = message.wire && this.#filter(message.wire);
     if (network.isCut(from, to)) return 'cut';
     if (this.#dropped?.has(message.number)) return 'what if';
     if (decision === 'drop') return 'filtered';
@@ -177,6 +177,16 @@ export class Delivery {
     const body = message.to.realm.api.copy(message.body);
     this.#scheduleArrival({ ...message, body, isCopy: true }, latencyMs + duplicateDelayMs);
     return undefined;
+  }
+
+  /** The filter runs while the sender is on the stack, which must not get its exceptions. */
+  #filter(wire: WireMessage): FilterDecision {
+    try {
+      return this.#network.filter?.(wire);
+    } catch (error) {
+      this.#hooks.defer(error);
+      return undefined;
+    }
   }
 
   #scheduleArrival(message: InFlightMessage, delayMs: number): void {

@@ -100,6 +100,11 @@ export class RunHooks {
     }
   }
 
+  /** Keeps an exception of the lab's code until the submission's code has returned. */
+  defer(error: unknown): void {
+    this.#deferredError ??= error;
+  }
+
   /** Rethrows the deferred exception, if there is one. @throws {RunEnded} for a finding */
   throwIfFailed(): void {
     if (this.#deferredError !== undefined) throw this.#deferredError;
