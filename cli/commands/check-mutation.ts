@@ -60,8 +60,10 @@ async function runAndReport(ui: Ui, lab: Lab, options: MutationOptions): Promise
   const programs = await programsOf(lab);
   const cache = new KillCache(lab.slug);
   const results: MutationResult[] = [];
+  let mutantCount = 0;
   for (const program of selectPrograms(programs, options)) {
     const all = program.files.flatMap(mutationsIn);
+    mutantCount += all.length;
     const open = all.filter(({ key }) => options.recheck || !explained.has(key));
     const mutations = open.filter(({ key }) => !(options.skipKilled && cache.killerOf(key)));
     const own: MutationResult[] = [];
@@ -92,6 +94,10 @@ async function runAndReport(ui: Ui, lab: Lab, options: MutationOptions): Promise
 
   const stale = staleLines(entries, programs, results).map((line) => `${path}:${line}`);
   const isExplained = results.filter(isSurvivor).every((r) => explained.has(r.mutation.key));
+  const success =
+    mutantCount > 0
+      ? 'Every mutant is killed or explained.'
+      : 'This code has no mutants, so nothing is proved.';
   const advice = [
     isExplained
       ? []
@@ -101,7 +107,7 @@ async function runAndReport(ui: Ui, lab: Lab, options: MutationOptions): Promise
       : 'Later seeds may kill some: run again without --first-seeds.',
     stale.length === 0 ? [] : 'Remove the stale entries.',
   ].flat();
-  ui.out(...stale, ...wrap(advice.join(' ') || 'Every mutant is killed or explained.', 80));
+  ui.out(...stale, ...wrap(advice.join(' ') || success, 80));
   return advice.length === 0 ? 0 : 1;
 }
 

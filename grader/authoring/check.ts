@@ -38,8 +38,13 @@ export interface Requirement {
 export async function checkLab(options: LabCheckOptions): Promise<readonly Requirement[]> {
   const requirements: Requirement[] = [];
   const state = { ...options, kills: [] };
-  const { clauses } = options.lab;
-  for (const [claim, check] of clauses === undefined ? CHECKS : [...CHECKS, ...CONTRACT_CHECKS]) {
+  const { lab } = options;
+  const checks = [
+    ...CHECKS,
+    ...(lab.clauses === undefined ? [] : CONTRACT_CHECKS),
+    ...(isSimulated(lab) && lab.envelope !== undefined ? [ENVELOPE_CHECK] : []),
+  ];
+  for (const [claim, check] of checks) {
     const result = { claim, problems: await check(state) };
     requirements.push(result);
     options.onRequirement?.(result);
@@ -99,8 +104,12 @@ const CHECKS: readonly (readonly [string, Check])[] = [
 /** These apply to a lab that declares its contract as clauses. */
 const CONTRACT_CHECKS: readonly (readonly [string, Check])[] = [
   ['each clause is checked, and catches a planted bug', (s) => clauseProblemsOf(s.lab, s.kills)],
-  ['the hunts cover the envelope', ({ lab }) => envelopeProblemsOf(lab)],
   ['the handout states the contract as it is declared', checkContractText],
+];
+
+const ENVELOPE_CHECK: readonly [string, Check] = [
+  'the hunts cover the envelope',
+  ({ lab }) => envelopeProblemsOf(lab),
 ];
 
 const handoutOf = ({ slug }: Lab) => join(labFolder(slug), 'README.md');
