@@ -2,9 +2,8 @@
 
 /** Consecutive seeds take the cases in turn. */
 export function caseOf<T>({ seed }: { readonly seed: number }, cases: readonly T[]): T {
-  const selected = cases.at((seed - 1) % cases.length);
-  if (selected === undefined) throw new Error(`the seed ${seed} selects no case`);
-  return selected;
+  if (cases.length === 0) throw new Error('caseOf: the list is empty');
+  return cases.at((seed - 1) % cases.length) as T;
 }
 
 /** `lab test` runs each case `rounds` times. Grading needs more, as its seeds may be any. */

@@ -48,7 +48,7 @@ export function allHistories<Operation>(
  * and each run stays short.
  */
 export const shareOfSeed = <T>(items: readonly T[], seed: number, seeds: number): T[] =>
-  items.filter((_, i) => i % seeds === (seed - 1) % seeds);
+  items.filter((_, i) => i % seeds === (seed + seeds - 1) % seeds);
 
 /** A step whose operation is still open. `past` has a bit for it and each step that leads to it. */
 interface Slot {

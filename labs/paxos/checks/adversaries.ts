@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import type { Ballot } from '../contract.ts';
 import { formatBallot } from '../feedback/format.ts';
@@ -14,7 +15,7 @@ import { ledgerOf } from './ledger.ts';
 import { ballot, prepare, send, sendAndWait } from './tester.ts';
 import type { PaxosCluster } from './types.ts';
 import { concernsAcceptor } from './well-formed.ts';
-import { caseOfSeed, PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
+import { PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
 
 /** Long enough for any back-off without a limit, and any limit on retries, to show. */
 export const OUTAGE_MS = 60_000;
@@ -39,8 +40,8 @@ function offerValue(cluster: PaxosCluster, node: NodeId): void {
  */
 export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   const { a1 } = cluster.ids;
-  const promisedRound = caseOfSeed(cluster, [0, cluster.draw.int(20, 40)]);
-  const savesFirst = caseOfSeed(cluster, [false, false, true, true]);
+  const promisedRound = caseOf(cluster, [0, cluster.draw.int(20, 40)]);
+  const savesFirst = caseOf(cluster, [false, false, true, true]);
   let isDoomed = false;
   let hasProposed = false;
   cluster.absent(node);

@@ -1,6 +1,7 @@
 /** Steps of part E in which a read races with a change of leader. */
 
 import type { NodeId } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { commit, propose, stableLeader } from './commands.ts';
@@ -9,7 +10,7 @@ import { awaitLeader, stateOf } from './leaders.ts';
 import { ledgerOf } from './ledger.ts';
 import { expectAnswer, read } from './reads.ts';
 import type { PaxosCluster } from './types.ts';
-import { caseOfSeed, PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
+import { PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
 
 /**
  * Keeps a leader with a slow clock in place until all its timers are set at that rate. Whatever it
@@ -43,7 +44,7 @@ export function readDuringStuckTakeover(cluster: PaxosCluster): void {
   cluster.note(`each accept of ${inherited} from ${successor} is lost`);
   awaitLeader(cluster);
   const pending = read(cluster, successor);
-  if (caseOfSeed(cluster, [true, false])) cluster.run(LONGEST_FAULT_MS);
+  if (caseOf(cluster, [true, false])) cluster.run(LONGEST_FAULT_MS);
   else {
     cluster.run(100);
     cluster.isolate(successor);

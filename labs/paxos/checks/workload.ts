@@ -24,11 +24,6 @@ export function newValue(cluster: PaxosCluster, length?: number): string {
   return value;
 }
 
-/** Consecutive seeds take the cases in turn, so that a few seeds cover all of them. */
-export function caseOfSeed<Case>({ seed }: PaxosCluster, cases: readonly [Case, ...Case[]]): Case {
-  return cases.at((seed - 1) % cases.length) ?? cases[0];
-}
-
 /** Calls an async method, and fails the run if it rejects. */
 export function callAsync(
   cluster: Cluster,

@@ -1,6 +1,7 @@
 /** Part B. Proposers decide slot 0, and `checks/proposers.ts` checks each of their proposals. */
 
 import type { Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import {
   crashAtEachProposal,
@@ -18,7 +19,7 @@ import { SCRIPTED } from '../checks/seeds.ts';
 import { proposerSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosContract } from '../checks/types.ts';
-import { caseOfSeed, newValue, PROGRESS_TIMEOUT_MS } from '../checks/workload.ts';
+import { newValue, PROGRESS_TIMEOUT_MS } from '../checks/workload.ts';
 import { formatBallot } from '../feedback/format.ts';
 
 /** The ballots of an older and a newer proposal. Neither rounds, names nor text order both pairs. */
@@ -54,7 +55,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     lookAt: 'what are the two phases, and when is each over?',
     run(cluster) {
       const { p1, p2 } = cluster.ids;
-      decide(cluster, p1, caseOfSeed(cluster, [undefined, 0, DISK_BYTES_MAX]));
+      decide(cluster, p1, caseOf(cluster, [undefined, 0, DISK_BYTES_MAX]));
       expectDecided(cluster, p1);
       expectDecided(cluster, p2);
     },
@@ -81,7 +82,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     lookAt: 'which of the reported values may be chosen already?',
     run(cluster) {
       const { p1, a1, a2, a3, a4, a5 } = cluster.ids;
-      const [low, high] = caseOfSeed(cluster, BALLOT_PAIRS);
+      const [low, high] = caseOf(cluster, BALLOT_PAIRS);
       const [older, newer] = [newValue(cluster), newValue(cluster)];
       for (const node of [a1, a2]) sendAndWait(cluster, node, accept(low, 0, older));
       for (const node of [a3, a4, a5]) sendAndWait(cluster, node, accept(high, 0, newer));
@@ -89,7 +90,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
         `${a1},${a2} have accepted ${older} in ballot ${formatBallot(low)}, the others ${newer} in ${formatBallot(high)}`,
       );
       crashAll(cluster, [a4, a5]);
-      const order = [a1, a2].toSpliced(caseOfSeed(cluster, REPLY_POSITIONS), 0, a3);
+      const order = [a1, a2].toSpliced(caseOf(cluster, REPLY_POSITIONS), 0, a3);
       cluster.filter(({ from }) => 1 + 12 * Math.max(0, order.indexOf(from)));
       expectDecided(cluster, p1);
     },
@@ -118,7 +119,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
         `the accept of ${p1} reached only ${a1}; ${a2},${a3} chose ${value} in round ${high.round}`,
       );
       // With one ok and one refusal, there is no majority of either.
-      if (caseOfSeed(cluster, [false, true])) cluster.crash(a3);
+      if (caseOf(cluster, [false, true])) cluster.crash(a3);
       cluster.filter(undefined);
       expectDecided(cluster, p1);
     },

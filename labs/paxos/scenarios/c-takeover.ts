@@ -1,6 +1,7 @@
 /** Part C, continued. Changes of leader, and a log at the limits of the contract. */
 
 import type { NodeId, Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
@@ -24,13 +25,7 @@ import { SCRIPTED } from '../checks/seeds.ts';
 import { logSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
-import {
-  caseOfSeed,
-  drawValue,
-  newValue,
-  PROGRESS_TIMEOUT_MS,
-  stopDropping,
-} from '../checks/workload.ts';
+import { drawValue, newValue, PROGRESS_TIMEOUT_MS, stopDropping } from '../checks/workload.ts';
 
 const followersOf = (cluster: PaxosCluster, leader: NodeId) =>
   without(ledgerOf(cluster).replicas, leader);
@@ -93,7 +88,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     lookAt:
       'if no command comes and no other replica is left, who can tell a leader of its successor?',
     run(cluster) {
-      const leader = caseOfSeed(cluster, [stableLeader, elect])(cluster);
+      const leader = caseOf(cluster, [stableLeader, elect])(cluster);
       const others = followersOf(cluster, leader);
       cluster.pause(leader);
       cluster.isolate(leader);
@@ -116,7 +111,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       const leader = stableLeader(cluster);
       const connected = followersOf(cluster, leader);
       cutBetween(cluster, [leader], ledgerOf(cluster).acceptors);
-      if (caseOfSeed(cluster, [true, false])) propose(cluster, leader);
+      if (caseOf(cluster, [true, false])) propose(cluster, leader);
       expectTakeover(cluster, { connected, stranded: [leader] });
       commit(cluster, connected);
       cluster.heal();
@@ -228,7 +223,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       cluster.crash(follower);
       for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
       const lastLeader = commitMany(cluster, BACKLOG_MAX);
-      if (caseOfSeed(cluster, [false, true])) cluster.crash(lastLeader);
+      if (caseOf(cluster, [false, true])) cluster.crash(lastLeader);
       else cluster.run(LONGEST_FAULT_MS);
       cluster.restart(follower);
       expectCaughtUp(cluster);

@@ -1,6 +1,7 @@
 /** Part D. Replicas keep the log, so that acceptors need not. */
 
 import type { NodeId, Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { commit, commitMany, expectApplied, propose, stableLeader } from '../checks/commands.ts';
@@ -14,7 +15,6 @@ import { acceptorSwarm, forgettingSwarm, SHORT_FAULTS } from '../checks/swarms.t
 import { accept, ballot, forget, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
-  caseOfSeed,
   drawValue,
   dropRequests,
   newValue,
@@ -130,7 +130,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     seeds: { test: 4, grade: 16 },
     lookAt: 'who knows what all replicas have?',
     run(cluster) {
-      caseOfSeed(cluster, MISSED_FORGETS)(cluster, cluster.ids.a1);
+      caseOf(cluster, MISSED_FORGETS)(cluster, cluster.ids.a1);
       expectForgotten(cluster);
     },
   },

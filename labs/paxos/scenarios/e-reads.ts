@@ -1,6 +1,7 @@
 /** Part E. Reads that take no slot; `checks/reads.ts` checks each answer. */
 
 import type { Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { crashAll, cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { slowDownMessages } from '../checks/adversaries.ts';
@@ -24,7 +25,7 @@ import {
 import { SCRIPTED } from '../checks/seeds.ts';
 import { readSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import type { PaxosContract } from '../checks/types.ts';
-import { caseOfSeed, dropRequests, PROGRESS_TIMEOUT_MS, stopDropping } from '../checks/workload.ts';
+import { dropRequests, PROGRESS_TIMEOUT_MS, stopDropping } from '../checks/workload.ts';
 
 /** Commands this far apart keep several slots open at all times, when messages are slow. */
 const COMMAND_GAP_MS = 25;
@@ -54,7 +55,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     lookAt: 'what does a leader have to find out for a read?',
     run(cluster) {
       // While a replica is away, acceptors forget nothing.
-      if (caseOfSeed(cluster, [false, true])) cluster.absent(cluster.ids.r3);
+      if (caseOf(cluster, [false, true])) cluster.absent(cluster.ids.r3);
       const leader = stableLeader(cluster);
       cluster.run(PROGRESS_TIMEOUT_MS);
       expectNoWrites(cluster, {
@@ -116,7 +117,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       const first = stableLeader(cluster);
       cutBetween(cluster, [first], without(ledgerOf(cluster).replicas, first));
       const commands = proposeBurst(cluster, first, 3);
-      const slowest = commands[caseOfSeed(cluster, [0, 1, 2])];
+      const slowest = commands[caseOf(cluster, [0, 1, 2])];
       cluster.run(80);
       cluster.crash(first);
       cluster.filter((m) => (m.method !== 'accept' ? 1 : m.args?.value === slowest ? 40 : 10));
@@ -153,7 +154,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       expectAnswer(cluster, read(cluster, leader), 'a number');
       // The leader's clock is slowed, so that none of its calls times out.
       cluster.clockRate(leader, 0.01);
-      if (caseOfSeed(cluster, [false, true])) stretchTimers(cluster, leader);
+      if (caseOf(cluster, [false, true])) stretchTimers(cluster, leader);
       const untilMs = cluster.nowMs + 50;
       cluster.filter(({ from, to }) => {
         if (from !== leader && to !== leader) return undefined;
