@@ -1,6 +1,13 @@
-/** Helpers for part R of outages: they run the student's trigger and check for goodput collapse. */
+/**
+ * What outages share: the headings of their contracts, and the helpers of part R, which run the
+ * student's trigger and check for goodput collapse.
+ */
 import { type Cluster, readTrigger, type TriggerBudget } from 'faultlab';
 import { percent } from './format.ts';
+
+/** The `when` of a clause, which makes the two halves of an outage's contract. */
+export const IN_PART_R = 'What your trigger must show (part R)';
+export const IN_PART_F = 'What your repair must keep (part F)';
 
 interface TimedEvent {
   readonly atMs: number;
