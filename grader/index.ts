@@ -125,7 +125,7 @@ export { lsnToBytes, SqlError, sleep } from './servers/systems/postgres/api.ts';
 export type { PgServer } from './servers/systems/postgres/server.ts';
 export { fieldsOf, MASTER_NAME, RedisError, slotOf } from './servers/systems/redis-cluster/api.ts';
 export type { ServerOf } from './servers/systems.ts';
-export { clientsOf, type NodeIds } from './sim/names.ts';
+export { clientsOf, type NodeIds, sortNodes } from './sim/names.ts';
 export type { WireMessage } from './sim/network.ts';
 export type { Draw } from './sim/prng.ts';
 export type { SwarmStep } from './swarm/steps.ts';

@@ -12,7 +12,7 @@ import type { Chart, Failure, Finding, Step } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
 import { EPOCH_MS } from '../sim/clock.ts';
 import { DeliveryScheduler, type ScheduleChoice } from '../sim/delivery-scheduler.ts';
-import { isClient, kindOf, type NodeIds } from '../sim/names.ts';
+import { isClient, kindOf, type NodeIds, sortNodes } from '../sim/names.ts';
 import { type FilterDecision, SimNetwork, type WireMessage } from '../sim/network.ts';
 import { ChoiceKind, type Draw, keyed, SeededRandom } from '../sim/prng.ts';
 import { Simulation } from '../sim/simulation.ts';
@@ -224,7 +224,9 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
       const since = lastSentMs === undefined ? started : seconds(lastSentMs);
       groups.set(since, [...(groups.get(since) ?? []), node]);
     }
-    return [...groups].map(([since, ids]) => `; ${ids.join(',')} silent since ${since}`).join('');
+    return [...groups]
+      .map(([since, ids]) => `; ${sortNodes(ids).join(',')} silent since ${since}`)
+      .join('');
   }
 
   count(what: 'messages' | 'requests' | 'bytes', method?: string): number {

@@ -10,7 +10,7 @@ import type { SeedResult, Step } from '../results/report.ts';
 import { sanitize, sanitizeDeep } from '../results/sanitize.ts';
 import { openSession } from '../runners/simulation/open.ts';
 import type { SimulationSession } from '../runners/simulation/session.ts';
-import { kindOf } from '../sim/names.ts';
+import { kindOf, sortNodes } from '../sim/names.ts';
 import type { SubmissionLoadOptions } from '../submission/load.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 
@@ -103,11 +103,7 @@ function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceL
 /** Groups ids by kind and sorts them numerically: `n2`, `n4`, `n7`, `c1`. */
 function sortNodeIds(names: readonly string[]): string[] {
   const kinds = [...new Set(names.map(kindOf))];
-  return kinds.flatMap((kind) =>
-    names
-      .filter((name) => kindOf(name) === kind)
-      .sort((a, b) => a.localeCompare(b, 'en', { numeric: true })),
-  );
+  return kinds.flatMap((kind) => sortNodes(names.filter((name) => kindOf(name) === kind)));
 }
 
 /** The questions that a lab asks about a submission. */

@@ -37,6 +37,12 @@ export const formatBareSeconds = (ms: number) => (ms / 1000).toFixed(3);
 /** Whether a sentence contains a time in the format of {@link seconds}. */
 export const mentionsTime = (sentence: string) => /\d\.\d{3} s/.test(sentence);
 
+/** Formats the hours of a lab: `5–10 hours`, `1 hour`, `15 minutes`. */
+export function formatHours(hours: string): string {
+  if (Number(hours) < 1) return `${Math.round(60 * Number(hours))} minutes`;
+  return `${hours} ${hours === '1' ? 'hour' : 'hours'}`;
+}
+
 export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -78,6 +78,10 @@ const isDigit = (code: number) => code >= 0x30 && code <= 0x39;
 
 export const isClient = (id: NodeId): boolean => kindOf(id) === CLIENT;
 
+/** Sorts ids for a reader, by kind and number: `c1`, `n2`, `n10`. */
+export const sortNodes = (ids: Iterable<NodeId>): NodeId[] =>
+  [...ids].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+
 /** Returns the ids of all clients, for use in a plan. */
 export const clientsOf = (ids: NodeIds): NodeId[] =>
   Object.entries<NodeId>(ids).flatMap(([position, name]) => (isClient(position) ? [name] : []));

@@ -34,6 +34,17 @@ test('a diagnosis follows the picture in time order, and may replace the questio
   });
 });
 
+test('a diagnosis without entries adds no section, but may replace the question', () => {
+  const explained = explainFinding(run, () => ({ title: 'Calls', moments: [], lookAt: 'who?' }));
+  expect([explained.picture, explained.lookAt]).toEqual([undefined, 'who?']);
+});
+
+test('a story lists the nodes of a group in order', () => {
+  const note = new TraceRecord(1, undefined, { kind: 'note', words: 'cut {n10,n4,n2} | {n9,n1}' });
+  const { story } = explainFinding({ ...run, trace: [note] }, undefined);
+  expect(story?.[0]?.text).toBe('cut {n2,n4,n10} | {n1,n9}');
+});
+
 test('the middle of a long timeline is omitted, and no line is too long', () => {
   const moments = Array.from({ length: 100 }, (_, atMs) => ({ atMs, text: 'ab'.repeat(60) }));
   const { picture = [] } = explainFinding(run, () => ({ title: 'All', moments }));

@@ -30,7 +30,10 @@ export interface TimelineEntry {
 export interface Diagnosis {
   /** The heading: `The last steps of n3`. */
   readonly title: string;
-  /** The entries, in any order. If there are many, only the first and the last few are shown. */
+  /**
+   * The entries, in any order. If there are many, only the first and the last few are shown. If
+   * there are none, neither is the heading.
+   */
   readonly moments: readonly TimelineEntry[];
   /** Replaces the finding's question with one that fits this timeline better. */
   readonly lookAt?: string | undefined;
@@ -55,14 +58,15 @@ export function explainFinding(
   // The trace of a runaway is long, and no single step caused it.
   const diagnosis =
     finding.kind === 'runaway' ? undefined : tryDiagnose(diagnose, { ...run, about });
-  const hasDiagnosis = diagnosis !== undefined;
+  const hasDiagnosis = diagnosis !== undefined && diagnosis.moments.length > 0;
+  const lookAt = diagnosis?.lookAt ?? finding.lookAt;
   const story = storyOf(trace, { ...finding, atMs: about.atMs }, { hasDiagnosis });
-  if (!hasDiagnosis) return { ...finding, story };
+  if (!hasDiagnosis) return { ...finding, story, lookAt };
   const picture = [
     ...(finding.picture ? [...finding.picture, ''] : []),
     ...formatDiagnosis(diagnosis),
   ];
-  return { ...finding, picture, story, lookAt: diagnosis.lookAt ?? finding.lookAt };
+  return { ...finding, picture, story, lookAt };
 }
 
 function tryDiagnose(diagnose: Diagnoser | undefined, run: FailedRun): Diagnosis | undefined {
@@ -83,5 +87,5 @@ function formatDiagnosis({ title, moments }: Diagnosis): string[] {
   );
   const omitted = rows.length - FIRST_ROWS - LAST_ROWS;
   if (omitted > 1) rows.splice(FIRST_ROWS, omitted, [`${'⋮'.padStart(column)} ${omitted} more`]);
-  return [...wrap(`${title}:${rows.length === 0 ? ' none' : ''}`, WIDTH), ...rows.flat()];
+  return [...wrap(`${title}:`, WIDTH), ...rows.flat()];
 }

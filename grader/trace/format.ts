@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../node.ts';
 import type { DiskRequest } from '../sim/disk-request.ts';
+import { sortNodes } from '../sim/names.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { TraceEvent } from './event.ts';
 
@@ -28,8 +29,9 @@ export function formatEvent(
     case 'resume':
       return `resumes; ${event.waited || 'no'} ${event.waited === 1 ? 'event' : 'events'} waited`;
     case 'fault':
-    case 'calm':
     case 'note':
+      return withSortedGroups(event.words);
+    case 'calm':
     case 'log':
       return event.words;
     case 'send':
@@ -74,6 +76,12 @@ export function formatEvent(
       return `${event.unanswered.method} to ${event.unanswered.to} times out`;
   }
 }
+
+/** Sorts each `{n4,n2}`. The words themselves are part of the trace hash, so they keep their order. */
+const withSortedGroups = (words: string) =>
+  words.replace(/(?<=\{)[a-z]\d+(?:,[a-z]\d+)+(?=\})/g, (ids) =>
+    sortNodes(ids.split(',')).join(','),
+  );
 
 /** Describes an event without truncating its message, output or state change. */
 export function formatEventInFull({ facts, text }: { facts: TraceEvent; text: string }): string {

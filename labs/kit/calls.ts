@@ -4,7 +4,13 @@
  * A finding's story lists the injected faults. Its picture shows what the nodes' code did, which
  * distinguishes different causes of the same symptom. Recording never changes a run.
  */
-import type { Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
+import {
+  type Invariant,
+  type InvariantContext,
+  type NodeId,
+  sortNodes,
+  type WireMessage,
+} from 'faultlab';
 
 /** When the log exceeds either limit, its older half is dropped. */
 const MESSAGES_MAX = 20_000;
@@ -119,7 +125,8 @@ export function lastCalls(run: RunState, options: PictureOptions): string[] {
   ).map((calls) => {
     const [first] = calls;
     const receivers = [...new Set(calls.map(({ to }) => to))];
-    const to = receivers.length > LISTED_MAX ? `${receivers.length} nodes` : receivers.join(',');
+    const to =
+      receivers.length > LISTED_MAX ? `${receivers.length} nodes` : sortNodes(receivers).join(',');
     const replies = isOneWay ? '' : ` ⇒ ${tally(calls.map(formatReply))}`;
     return {
       time: formatTimestamp(first.atMs),
@@ -144,7 +151,7 @@ export function lastCalls(run: RunState, options: PictureOptions): string[] {
 /** The last calls that these nodes have made. */
 export const lastCallsOf = (run: RunState, ...nodes: readonly (NodeId | undefined)[]): string[] =>
   lastCalls(run, {
-    title: `of ${[...new Set(nodes.flatMap((node) => node ?? []))].join(', ') || 'those who wait'}`,
+    title: `of ${sortNodes(new Set(nodes.flatMap((node) => node ?? []))).join(', ') || 'those who wait'}`,
     pick: ({ from }) => nodes.includes(from),
   });
 

@@ -38,6 +38,7 @@ import { formats } from '../../grader/report/formats/index.ts';
 import { reportJsonSchema } from '../../grader/report/schema.ts';
 import { failureLines, reportLines, type Style } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
+import { formatHours } from '../../grader/results/text.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import { RUN_TIMEOUT_MS } from '../../grader/runners/simulation/time-limits.ts';
 import { RSS_BYTES_MAX } from '../../grader/runners/simulation/worker-process.ts';
@@ -198,7 +199,7 @@ function partsTable(lab: Lab): string {
   return [
     table(['Part', 'You get', 'Scenarios', 'Points', 'Needs'], rows),
     '',
-    `In all: ${lab.hours} ${lab.hours === '1' ? 'hour' : 'hours'}; the reference solution has ${solution} lines.`,
+    `In all: ${formatHours(lab.hours)}; the reference solution has ${solution} lines.`,
   ].join('\n');
 }
 

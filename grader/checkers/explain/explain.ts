@@ -21,7 +21,7 @@ import {
   matchPattern,
   OPERATIONS_DRAWN_MAX,
   type PatternContext,
-  truncateStart,
+  shortenOperation,
 } from './patterns.ts';
 import { staleReadCore } from './stale-read.ts';
 import { modelStartingAfter, windowCore } from './window.ts';
@@ -211,7 +211,7 @@ function drawTimeline<S, I, O>(context: PatternContext<S, I, O>): string[] {
     const description = model.describe(op.input, op.outcome === 'ok' ? op.output : undefined);
     const end = Number.isFinite(op.returnAt) ? formatTime(op.returnAt) : 'never answered';
     const mark = op === core.culprit ? '  <' : '';
-    return `${i + 1}  ${op.client.padEnd(margin - 2)}  ${truncateStart(description)}  ${formatTime(op.callAt)} – ${end}${mark}`;
+    return `${i + 1}  ${op.client.padEnd(margin - 2)}  ${shortenOperation(description, 44)}  ${formatTime(op.callAt)} – ${end}${mark}`;
   });
   return [...lanes.slice(0, 12), '', ...list];
 }

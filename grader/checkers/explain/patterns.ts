@@ -25,7 +25,15 @@ interface PatternMatch {
   readonly witnesses?: readonly Operation[];
 }
 
-export const truncateStart = (text: string) => (text.length > 44 ? `…${text.slice(-43)}` : text);
+/**
+ * Shortens the description of an operation in its middle. The verb and the key identify it, and the
+ * end of a value is where appends differ.
+ */
+export function shortenOperation(description: string, length: number): string {
+  if (description.length <= length) return description;
+  const head = /^\S{1,16}(?: [^\s=]{1,12})?/.exec(description)?.[0] ?? '';
+  return `${head} …${description.slice(head.length + 2 - length)}`;
+}
 
 /** Formats an operation as in `c1's get x → 3 at 1.204 s`. */
 export function describeOperation<S, I, O>(
@@ -34,7 +42,7 @@ export function describeOperation<S, I, O>(
 ): string {
   const { client, input, output, outcome, returnAt, callAt } = operation;
   const description = model.describe(input, outcome === 'ok' ? output : undefined);
-  return `${client}'s ${truncateStart(description)} at ${formatTime(Number.isFinite(returnAt) ? returnAt : callAt)}`;
+  return `${client}'s ${shortenOperation(description, 64)} at ${formatTime(Number.isFinite(returnAt) ? returnAt : callAt)}`;
 }
 
 const seenBy = <S, I, O>({ model }: PatternContext<S, I, O>, op: Operation<I, O>) =>

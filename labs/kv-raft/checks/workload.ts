@@ -3,7 +3,7 @@
  * virtual time, so nothing happens until a scenario advances the clock.
  */
 
-import { type Cluster, kv as model, type NodeId, randomName } from 'faultlab';
+import { type Cluster, kv as model, type NodeId, randomName, sortNodes } from 'faultlab';
 import { awaitResult, expectResolved, runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
@@ -236,7 +236,7 @@ export class KvWorkload {
     this.#cluster.runUntil(() => this.leader(nodes) !== undefined, ELECTION_WITHIN_MS);
     const leader = this.leader(nodes);
     if (leader !== undefined) return leader;
-    const evidence = `no leader among ${nodes.join(',')} for ${ELECTION_WITHIN_MS} ms; ${this.describe(nodes)}`;
+    const evidence = `no leader among ${sortNodes(nodes).join(',')} for ${ELECTION_WITHIN_MS} ms; ${this.describe(nodes)}`;
     return failWithoutLeader(this.#cluster, evidence);
   }
 
