@@ -1,0 +1,31 @@
+/** Tells what happened to the payment that the evidence names: its requests, charges and replies. */
+import type { Diagnosis, FailedRun, TraceRecord } from 'faultlab';
+import type { Payment } from '../contract.ts';
+import { formatPayment, formatRequest } from './format.ts';
+
+const EVENTS_SHOWN = 8;
+
+export function diagnose({ about, trace }: FailedRun): Diagnosis | undefined {
+  const [what] = about.keys;
+  if (what === undefined) return undefined;
+  const moments = trace
+    .filter(({ atMs }) => atMs >= about.sinceMs)
+    .flatMap((record) => {
+      const { atMs, node, kind } = record;
+      if (kind === 'crash') return { atMs, text: `${node} crashes, and its memory is gone` };
+      const event = describe(record);
+      return event && formatPayment(event.payment) === what ? { atMs, text: event.text } : [];
+    });
+  return { title: `What happened to ${what}`, moments: moments.slice(-EVENTS_SHOWN) };
+}
+
+function describe({ node, facts }: TraceRecord): { payment: Payment; text: string } | undefined {
+  const { kind, wire, called, emitted } = facts;
+  if (called) return { payment: called.args[0] as Payment, text: `${node} begins pay` };
+  if (emitted) return { payment: emitted.value as Payment, text: `${node} takes the money` };
+  if (wire === undefined || kind === 'send') return undefined;
+  const payment = wire.args as Payment;
+  const message = wire.kind === 'request' ? `the request (${formatRequest(payment)})` : 'the reply';
+  const text = kind === 'drop' ? `${message} to ${wire.to} is lost` : `${wire.to} gets ${message}`;
+  return { payment, text };
+}

@@ -1,0 +1,27 @@
+/** Payments in words. */
+import type { MessageFormattersOf, OutputFormattersOf } from 'faultlab';
+import type { PaymentsContract } from '../checks/types.ts';
+import type { Payment } from '../contract.ts';
+
+/** A submission may store anything, so this accepts any value. */
+export const formatPayment = (payment?: Partial<Payment> | null) =>
+  `${payment?.customer}'s $${payment?.dollars}`;
+
+export const times = (count: number) => ['0 times', 'once', 'twice'][count] ?? `${count} times`;
+
+/** The end of a key is what differs most, also in a key that counts. */
+function formatKey({ key }: Payment): string {
+  if (key === undefined) return '';
+  const text = String(key);
+  return `, key ${text.length > 8 ? `…${text.slice(-4)}` : text}`;
+}
+
+export const formatRequest = (payment: Payment) => formatPayment(payment) + formatKey(payment);
+
+export const messageFormatters: MessageFormattersOf<PaymentsContract> = {
+  charge: ({ kind, args }) => (kind === 'request' ? formatRequest(args) : ''),
+};
+
+export const outputFormatters: OutputFormattersOf<PaymentsContract> = {
+  charged: (payment) => `charges ${formatPayment(payment)}`,
+};

@@ -1,0 +1,34 @@
+/** The first lab: exactly-once payments in four steps. */
+import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { messageFormatters, outputFormatters } from './feedback/format.ts';
+import { anyFaults, steps } from './scenarios/a-steps.ts';
+
+export default defineLab({
+  slug: 'payments',
+  title: 'A payment that happens once',
+  summary: 'A reply is lost, and the retry charges twice: idempotency keys, in fifteen minutes.',
+  entry: 'payments.ts',
+  program: 'main.ts',
+  given: ['contract.ts', 'ledger.ts', 'main.ts'],
+  methods: { s: ['pay'], b: [] },
+  hours: '0.25',
+  clauses,
+  envelope,
+  invariants: () => [],
+  diagnose,
+  messageFormatters,
+  outputFormatters,
+  parts: [{ id: 'A', title: 'Exactly once', scenarios: steps }],
+  hunts: [
+    {
+      id: 'H1',
+      title: 'each payment is charged once under all faults',
+      lookAt: 'which step of the handout is about the faults of this run?',
+      needs: ['A'],
+      ...anyFaults,
+    },
+  ],
+});

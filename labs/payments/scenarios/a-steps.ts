@@ -1,0 +1,140 @@
+/**
+ * One scenario for each step of the handout. Each begins with the shortest run that shows its
+ * fault, so that a first failure is a few lines long. Harder cases of that fault follow.
+ */
+import { type Cluster, type Scenario, swarm } from 'faultlab';
+import { auditOf } from '../checks/audit.ts';
+import { clauses } from '../checks/clauses.ts';
+import { envelope } from '../checks/envelope.ts';
+import type { PaymentsContract } from '../checks/types.ts';
+import { BANK } from '../contract.ts';
+
+type PaymentsCluster = Cluster<PaymentsContract>;
+
+const ADA = { customer: 'Ada', dollars: 42 };
+const LESLIE = { customer: 'Leslie', dollars: 5 };
+const BARBARA = { customer: 'Barbara', dollars: 42 };
+
+function loseNext(cluster: PaymentsCluster, kind: 'request' | 'reply', count = 1): void {
+  let remaining = count;
+  cluster.filter((message) => (message.kind === kind && remaining-- > 0 ? 'drop' : undefined));
+}
+
+export const anyFaults = swarm({
+  envelope,
+  clauses,
+  operate(cluster: PaymentsCluster, payment, draw) {
+    const shop = draw.pick(['s1', 's2']);
+    auditOf(cluster).pay(shop, payment);
+    return shop;
+  },
+  targets: () => [BANK],
+});
+
+export const steps: readonly Scenario<PaymentsContract>[] = [
+  {
+    id: 'A1',
+    title: 'a payment reaches the bank',
+    points: 20,
+    nodes: { s: 1, b: 1 },
+    lookAt: 'does pay call the bank, and await its reply? (step 1)',
+    run(cluster) {
+      const audit = auditOf(cluster);
+      audit.pay('s1', ADA);
+      audit.awaitPayments();
+      audit.pay('s1', LESLIE);
+      audit.close();
+    },
+  },
+  {
+    id: 'A2',
+    title: 'a lost request is sent again',
+    points: 20,
+    nodes: { s: 1, b: 1 },
+    lookAt: 'what does pay do when call rejects? (step 2)',
+    run(cluster) {
+      const audit = auditOf(cluster);
+      loseNext(cluster, 'request');
+      audit.pay('s1', ADA);
+      audit.awaitPayments();
+
+      cluster.cut('s1', BANK);
+      audit.pay('s1', LESLIE);
+      cluster.run(envelope.longestFaultMs);
+      cluster.heal();
+      audit.close();
+    },
+  },
+  {
+    id: 'A3',
+    title: 'a lost reply does not charge twice',
+    points: 20,
+    nodes: { s: 2, b: 1 },
+    lookAt: 'how can the bank tell a retry from a new payment? (step 3)',
+    run(cluster) {
+      const audit = auditOf(cluster);
+      loseNext(cluster, 'reply');
+      audit.pay('s1', ADA);
+      audit.awaitPayments();
+
+      cluster.note('Ada buys the same thing again');
+      audit.pay('s1', ADA);
+      audit.awaitPayments();
+
+      cluster.note('Leslie buys it twice in each shop, all at once');
+      loseNext(cluster, 'reply', 4);
+      for (const shop of ['s1', 's2', 's1', 's2']) audit.pay(shop, LESLIE);
+      audit.awaitPayments();
+
+      cluster.note('a copy of the next request arrives very late');
+      let isFirst = true;
+      cluster.filter(() => {
+        const fate = isFirst ? { duplicateAfterMs: envelope.longestFaultMs } : undefined;
+        isFirst = false;
+        return fate;
+      });
+      audit.pay('s2', BARBARA);
+      for (let dollars = 1; dollars <= 20; dollars++) audit.pay('s2', { ...ADA, dollars });
+      cluster.run(envelope.longestFaultMs + 1000);
+      audit.close();
+    },
+  },
+  {
+    id: 'A4',
+    title: 'a crash of the bank does not charge twice',
+    points: 20,
+    nodes: { s: 1, b: 1 },
+    lookAt: 'what does the bank still know after a crash? (step 4)',
+    run(cluster) {
+      const audit = auditOf(cluster);
+      loseNext(cluster, 'reply');
+      audit.pay('s1', ADA);
+      cluster.run(500);
+      cluster.crash(BANK);
+      cluster.restart(BANK);
+      audit.awaitPayments();
+
+      const payAcrossCrash = (boundary: 'fsync' | 'write', ...payments: (typeof ADA)[]) => {
+        cluster.crashAt(BANK, boundary, payments.length);
+        for (const payment of payments) audit.pay('s1', payment);
+        cluster.run(500);
+        cluster.restart(BANK);
+        audit.awaitPayments();
+      };
+      payAcrossCrash('fsync', LESLIE);
+      cluster.onCrash(BANK, 'torn');
+      payAcrossCrash('write', BARBARA);
+      loseNext(cluster, 'reply', 2);
+      payAcrossCrash('fsync', LESLIE, BARBARA, LESLIE);
+      audit.close();
+    },
+  },
+  {
+    id: 'A5',
+    title: 'each payment is charged once under random faults',
+    points: 20,
+    seeds: { test: 100, grade: 300 },
+    lookAt: 'which step of the handout is about the faults of this run?',
+    ...anyFaults,
+  },
+];

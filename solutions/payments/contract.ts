@@ -1,0 +1,1 @@
+export * from '../../labs/payments/contract.ts';

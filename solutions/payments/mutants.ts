@@ -1,0 +1,95 @@
+/** Planted bugs. The first three are where a student stands after steps 1, 2 and 3. */
+import { defineMutants, mutantsIn } from 'faultlab';
+
+const mutant = mutantsIn('payments.ts');
+
+const KEY = 'crypto.randomUUID()';
+const IS_RETRY = 'if (ledger.entries.some(({ key }) => key === payment.key)) return;';
+const edit = (find: string, replace: string) => ({ file: 'payments.ts', find, replace });
+const declared = (code: string) =>
+  edit('export async function pay', `${code}\nexport async function pay`);
+
+export default defineMutants([
+  mutant('no-retry', {
+    bug: '`pay` makes one call, and rejects if it times out.',
+    killedBy: 'A2',
+    find: 'if (!(error instanceof RpcError)) throw error;',
+    replace: 'throw error;',
+  }),
+  {
+    name: 'retries-without-a-key',
+    bug: 'The shop retries after a timeout, and the bank takes the retry for a new payment.',
+    killedBy: 'A3',
+    edit: [edit('{ ...payment, key }', 'payment'), edit(IS_RETRY, '')],
+    shown: true,
+  },
+  {
+    name: 'keys-in-memory',
+    bug: 'The bank keeps the keys in a set, which a crash empties.',
+    killedBy: 'A4',
+    edit: [
+      declared('const seen = new Set();'),
+      edit(IS_RETRY, 'if (seen.has(payment.key)) return;\nseen.add(payment.key);'),
+    ],
+  },
+  mutant('call-not-awaited', {
+    bug: '`pay` resolves before the bank has replied.',
+    killedBy: 'A1',
+    find: 'return await shop.call',
+    replace: 'return void shop.call',
+  }),
+  mutant('append-not-awaited', {
+    bug: 'The bank replies before the entry is durable.',
+    killedBy: 'A4',
+    find: 'await ledger.append',
+    replace: 'void ledger.append',
+  }),
+  mutant('gives-up-quietly', {
+    bug: '`pay` resolves after ten attempts, whatever became of them.',
+    killedBy: 'A2',
+    find: 'while (true)',
+    replace: 'for (let attempt = 0; attempt < 10; attempt++)',
+  }),
+  mutant('key-for-each-attempt', {
+    bug: 'The key is made inside the retry loop.',
+    killedBy: 'A3',
+    find: '{ ...payment, key }',
+    replace: `{ ...payment, key: ${KEY} }`,
+  }),
+  mutant('key-from-the-contents', {
+    bug: 'The key is the customer and the amount, so nobody can buy a thing twice.',
+    killedBy: 'A3',
+    find: KEY,
+    replace: 'payment.customer + payment.dollars',
+  }),
+  mutant('key-from-the-clock', {
+    bug: 'The key is the time, which two payments can share.',
+    killedBy: 'A3',
+    find: KEY,
+    replace: 'shop.id + Date.now()',
+  }),
+  {
+    name: 'key-from-a-counter',
+    bug: 'The key is a counter, and both shops count from 1.',
+    killedBy: 'A3',
+    edit: [declared('let count = 0;'), edit(KEY, 'String(++count)')],
+  },
+  mutant('remembers-the-last-keys', {
+    bug: 'The bank looks at its last ten entries only.',
+    killedBy: 'A3',
+    find: 'ledger.entries.some',
+    replace: 'ledger.entries.slice(-10).some',
+  }),
+  mutant('key-not-stored', {
+    bug: 'The entry in the ledger lacks the key.',
+    killedBy: 'A3',
+    find: 'ledger.append(payment)',
+    replace: 'ledger.append({ customer: payment.customer, dollars: payment.dollars })',
+  }),
+  mutant('amount-not-stored', {
+    bug: 'The entry in the ledger lacks the amount.',
+    killedBy: 'A5',
+    find: 'ledger.append(payment)',
+    replace: 'ledger.append({ customer: payment.customer, key: payment.key })',
+  }),
+]);
