@@ -39,7 +39,7 @@ export const command = defineCommand({
     if (!isInCourse) writeTypeSettings(workspace, ['labs', 'solutions']);
     ui.out(
       `  then     ${ui.command} check ${slug}`,
-      `  read     ${displayPath(join(ROOT, 'labs', 'AUTHORING.md'))}`,
+      `  read     ${displayPath(join(ROOT, 'docs', 'authors', 'first-lab.md'))}`,
     );
     return 0;
   },

@@ -1,4 +1,4 @@
-/** The example of labs/AUTHORING.md does what the page says. */
+/** The example of docs/authors/first-lab.md does what the page says. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../os/paths.ts';

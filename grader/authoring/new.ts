@@ -1,6 +1,7 @@
 /**
  * Generates the files of a new lab by renaming the smallest working one (`grader/testdata/echo`,
- * which AUTHORING.md shows). That example is tested, so the template cannot go out of date.
+ * which docs/authors/first-lab.md shows). That example is tested, so the template cannot go out of
+ * date.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

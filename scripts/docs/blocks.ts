@@ -326,13 +326,13 @@ export async function pages(pathFilter = ''): Promise<ReadonlyMap<string, string
     },
     'a history': async () => historyBlock(),
   });
-  await add(join(ROOT, 'labs', 'AUTHORING.md'), {});
+  await add(join(ROOT, 'docs', 'authors', 'first-lab.md'), {});
   await add(join(ROOT, 'ARCHITECTURE.md'), {
     layers: () => layersTable('grader', GRADER_LAYERS),
     'layers of the command': () => layersTable('cli', CLI_LAYERS),
   });
-  await add(join(ROOT, 'docs', 'courses.md'), { formats: formatsTable });
-  await add(join(ROOT, 'docs', 'isolation.md'), {
+  await add(join(ROOT, 'docs', 'instructors', 'running-a-course.md'), { formats: formatsTable });
+  await add(join(ROOT, 'docs', 'instructors', 'isolation.md'), {
     limits: limitsTable,
     ...Object.fromEntries(
       ISOLATIONS.map((level) => [`hostile ${level}`, () => hostileTable(level)]),

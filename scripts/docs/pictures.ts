@@ -41,7 +41,7 @@ async function main(): Promise<void> {
       await tab.goto(`file://${page}`);
       await tab.waitForSelector('html[data-ready-ms]', { state: 'attached' });
       for (const key of keys) await tab.keyboard.press(key);
-      const file = `docs/${name}.png`;
+      const file = `docs/images/${name}.png`;
       await tab.screenshot({ path: file });
       await context.close();
       const { size } = statSync(file);

@@ -1,4 +1,4 @@
-/** The tutorial of labs/AUTHORING.md, in a copy of the repository. */
+/** The tutorial of docs/authors/first-lab.md, in a copy of the repository. */
 import { cpSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
