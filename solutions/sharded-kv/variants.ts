@@ -37,6 +37,15 @@ const onOtherRafts = rafts
   });
 
 const variants: readonly Variant[] = [
+  vary(
+    'independent',
+    'Written from the handout alone: shards are pushed, groups have messages of their own, and reads use ReadIndex.',
+    ['client.ts', 'controller.ts', 'server.ts'].map((file) => ({
+      file,
+      find: '',
+      replace: `export { default } from './alternatives/independent/${file}';`,
+    })),
+  ),
   vary('hasty', 'A caller waits 150 ms for a reply.', [
     caller('const REPLY_MS = 300;', 'const REPLY_MS = 150;'),
   ]),

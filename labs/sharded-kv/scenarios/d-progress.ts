@@ -213,8 +213,9 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       for (const shard of [0, 1, 2, 3])
         workload.callAndWait(c1, {
           kind: 'put',
-          key: keyIn(cluster, shard),
-          value: 'v'.repeat(1500),
+          // This key is not written again: its old versions would be rightly kept.
+          key: keyIn(cluster, shard, 'large'),
+          value: 'v'.repeat(4500),
         });
       for (let i = 0; i < 30; i++) {
         const shard = i % 4;
@@ -225,8 +226,12 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       }
       workload.expectSettled();
       cluster.run(DELETED_WITHIN_MS);
-      for (let i = 0; i < 2 * SNAPSHOT_EVERY; i++)
-        workload.callAndWait(c1, { kind: 'append', key: keyIn(cluster, 4 + (i % 6)), value: 'x' });
+      // Each group takes two more snapshots, so that its log no longer has the moves.
+      for (const group of ['p', 'q']) {
+        const key = keyIn(cluster, ownedBy(cluster, group)[0] ?? 0);
+        for (let i = 0; i < 2 * SNAPSHOT_EVERY; i++)
+          workload.callAndWait(c1, { kind: 'put', key, value: workload.newValue() });
+      }
       cluster.run(1000);
       for (const node of cluster.nodes.filter((id) => groupOf(id) !== 'k')) {
         const sizeBytes = cluster.diskBytes(node);
@@ -234,7 +239,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
           kind: 'contract',
           ruleId: 'disk-grows',
           rule: 'What moves leave behind does not grow with their number (handout, The contract)',
-          evidence: `after 30 moves of four shards of 1.5 kB, the files of ${node} hold ${sizeBytes} bytes; at most ${DISK_BYTES_MAX} are needed`,
+          evidence: `after 30 moves of four shards of 4.5 kB, the files of ${node} hold ${sizeBytes} bytes; at most ${DISK_BYTES_MAX} are needed`,
         });
       }
       workload.finish();

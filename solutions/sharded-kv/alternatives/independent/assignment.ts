@@ -1,0 +1,61 @@
+/** Which configuration follows from a change. Pure, so that all controllers decide alike. */
+import { type Change, type Config, type GroupId, shardIn } from '../../contract.ts';
+
+type Owners = Config['shards'];
+
+/** Distributes the shards evenly among `groups`, and moves as few as possible. */
+function shareOut(owners: Owners, groups: readonly GroupId[]): Owners {
+  const held = (group: GroupId) => owners.filter((owner) => owner === group).length;
+  // The groups that hold most get the larger shares, as they then give up least.
+  const ranked = groups.toSorted((a, b) => held(b) - held(a) || (a < b ? -1 : 1));
+  const share = Math.floor(owners.length / groups.length);
+  const larger = owners.length % groups.length;
+  const seats = ranked.flatMap((group, rank) =>
+    Array<GroupId>(rank < larger ? share + 1 : share).fill(group),
+  );
+  const staying = owners.map((owner) => {
+    const seat = owner === null ? -1 : seats.indexOf(owner);
+    return seat === -1 ? undefined : seats.splice(seat, 1)[0];
+  });
+  return staying.map((owner) => owner ?? seats.pop() ?? null);
+}
+
+/** The configuration that a change makes from this one, or undefined when it is impossible. */
+export function next(config: Config, change: Change): Config | undefined {
+  const changed = changedBy(config, change);
+  return changed && { ...config, ...changed, num: config.num + 1 };
+}
+
+function changedBy(config: Config, change: Change): Partial<Config> | undefined {
+  const { shards, groups, splits = [] } = config;
+  const isIn = (group: GroupId) => Object.hasOwn(groups, group);
+  const among = (members: Config['groups']) => {
+    return { groups: members, shards: shareOut(shards, Object.keys(members)) };
+  };
+  switch (change.kind) {
+    case 'join': {
+      const joining = Object.keys(change.groups);
+      if (joining.length === 0 || joining.some(isIn)) return undefined;
+      return among({ ...groups, ...change.groups });
+    }
+    case 'leave': {
+      const staying = Object.entries(groups).filter(([group]) => !change.groups.includes(group));
+      if (change.groups.length === 0 || !change.groups.every(isIn)) return undefined;
+      return staying.length === 0 ? undefined : among(Object.fromEntries(staying));
+    }
+    case 'move': {
+      const owner = shards[change.shard];
+      if (owner === undefined || owner === change.group || !isIn(change.group)) return undefined;
+      return { shards: shards.with(change.shard, change.group) };
+    }
+    case 'split': {
+      const { shard, at } = change;
+      if (shardIn(config, at) !== shard) return undefined;
+      if (splits.some((split) => split.shard === shard && split.at === at)) return undefined;
+      return {
+        shards: [...shards, shards[shard] ?? null],
+        splits: [...splits, { of: shard, at, shard: shards.length }],
+      };
+    }
+  }
+}

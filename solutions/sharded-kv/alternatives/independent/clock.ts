@@ -1,0 +1,14 @@
+/** The wall clock as a hybrid time, and the test that keeps wrong clocks out of the store. */
+import { MAX_OFFSET_MS, type RequestArgs, TICKS, type Timestamp } from '../../contract.ts';
+import { REPLY_MS } from './protocol.ts';
+
+export const wallTime = (): Timestamp => Math.floor(Date.now()) * TICKS;
+
+/** Whether the clock of the client, and each time that it passes on, can be right by this node's. */
+export function isPlausible({ nowMs = Date.now(), after = 0, operation }: RequestArgs): boolean {
+  const aheadMs = nowMs - Date.now();
+  // A request whose client still listens has been on its way for at most REPLY_MS.
+  if (aheadMs > MAX_OFFSET_MS || aheadMs < -MAX_OFFSET_MS - REPLY_MS) return false;
+  const latest = Math.max(after, operation.kind === 'read' ? operation.at : 0);
+  return latest <= wallTime() + MAX_OFFSET_MS * TICKS;
+}

@@ -1,0 +1,152 @@
+/**
+ * Finds the owner of a shard and its leader, and asks until there is an answer. Clients use it, and
+ * so do replicas when they talk to other groups.
+ */
+import { type NodeId, sleep } from 'faultlab/node';
+import {
+  type Change,
+  type Config,
+  type GroupId,
+  NO_CONFIG,
+  type Numbered,
+  type Query,
+  type Refusal,
+  type Shard,
+  shardIn,
+} from '../../contract.ts';
+import { type Answer, type Context, call, type Reply, refuse, type Send } from './protocol.ts';
+
+/** The time between two repetitions, of whichever requests: parallel ones must not add up to a flood. */
+const PAUSE_MS = 30;
+const CONTROLLERS: GroupId = 'k';
+
+/** Whether a refusal ends the asking. */
+export type GiveUp = (refusal: Refusal) => boolean;
+
+/** The last reply of a shard, and the items that it was asked about. */
+interface Gathered<Item> {
+  readonly items: readonly Item[];
+  readonly reply: Reply;
+}
+
+export class Router {
+  readonly #node: Context;
+  readonly #controllers: readonly NodeId[];
+  #config = NO_CONFIG;
+  #isRefreshing = false;
+  #seq = 0;
+  /** For each group, how many of its replicas have failed so far. The next one is tried. */
+  readonly #failures = new Map<GroupId, number>();
+  #lastTurn = Promise.resolve();
+
+  constructor(node: Context, controllers: readonly NodeId[]) {
+    this.#node = node;
+    this.#controllers = controllers;
+  }
+
+  /** The name and number for a new operation of this node. */
+  nextNumber(): Numbered {
+    return { client: this.#node.id, seq: ++this.#seq };
+  }
+
+  learn(config: Config): void {
+    if (config.num > this.#config.num) this.#config = config;
+  }
+
+  /** Sorts items by the shard of their key, as far as this node knows the splits. */
+  byShard<Item extends { readonly key: string }>(items: readonly Item[]): Map<Shard, Item[]> {
+    const sorted = new Map<Shard, Item[]>();
+    for (const item of items) {
+      const shard = shardIn(this.#config, item.key);
+      sorted.set(shard, [...(sorted.get(shard) ?? []), item]);
+    }
+    return sorted;
+  }
+
+  async control(operation: Change | Query): Promise<Config> {
+    const args = { ...this.nextNumber(), operation };
+    for (;;) {
+      const reply = await this.tryGroup(CONTROLLERS, this.#controllers, (controller) =>
+        call(this.#node, controller, 'control', args),
+      );
+      if (reply.ok) {
+        this.learn(reply.config);
+        return reply.config;
+      }
+      await this.#turn();
+    }
+  }
+
+  /** Asks the shard of a key. Which shard that is may change between two tries. */
+  askKey(key: string, send: Send, giveUp: GiveUp): Promise<Reply> {
+    return this.#ask(() => shardIn(this.#config, key), send, giveUp);
+  }
+
+  askShard(shard: Shard, send: Send, giveUp: GiveUp): Promise<Reply> {
+    return this.#ask(() => shard, send, giveUp);
+  }
+
+  /** Asks all shards of the items at once. Those of a refusal are sorted anew, in case of a split. */
+  async scatter<Item extends { readonly key: string }>(
+    all: readonly Item[],
+    sender: (items: readonly Item[]) => Send,
+    giveUp: GiveUp,
+  ): Promise<Gathered<Item>[]> {
+    const asked = [...this.byShard(all)].map(async ([shard, items]) => {
+      const reply = await this.#tryOwner(shard, sender(items));
+      if (reply.ok || giveUp(reply)) return [{ items, reply }];
+      await this.#turn();
+      return this.scatter(items, sender, giveUp);
+    });
+    return (await Promise.all(asked)).flat();
+  }
+
+  /** One try at the replica that is most likely to lead. */
+  async tryGroup<Success extends { readonly ok: true }>(
+    group: GroupId,
+    replicas: readonly NodeId[],
+    send: Send<Success>,
+  ): Promise<Success | Refusal> {
+    const failures = this.#failures.get(group) ?? 0;
+    const replica = replicas[failures % replicas.length];
+    if (replica === undefined) return refuse('wrong-group');
+    const reply = await send(replica);
+    // Parallel tries that fail at one replica count once, or they would skip the leader.
+    const isFirst = failures === (this.#failures.get(group) ?? 0);
+    if (!reply.ok && reply.error === 'not-leader' && isFirst)
+      this.#failures.set(group, failures + 1);
+    return reply;
+  }
+
+  async #ask(shard: () => Shard, send: Send, giveUp: GiveUp): Promise<Reply> {
+    for (;;) {
+      const reply = await this.#tryOwner(shard(), send);
+      if (reply.ok || giveUp(reply)) return reply;
+      await this.#turn();
+    }
+  }
+
+  async #tryOwner(shard: Shard, send: Send): Promise<Reply> {
+    const owner = this.#config.shards[shard] ?? null;
+    const reply =
+      owner === null
+        ? refuse('wrong-group')
+        : await this.tryGroup<Answer>(owner, this.#config.groups[owner] ?? [], send);
+    // A group that is silent may have left, and may have been switched off.
+    if (!reply.ok && ['wrong-group', 'not-leader'].includes(reply.error)) void this.#refresh();
+    return reply;
+  }
+
+  /** Nobody waits for this: the known configuration may be right while the controllers are down. */
+  async #refresh(): Promise<void> {
+    if (this.#isRefreshing) return;
+    this.#isRefreshing = true;
+    await this.control({ kind: 'query', num: -1 });
+    this.#isRefreshing = false;
+  }
+
+  #turn(): Promise<void> {
+    this.#lastTurn = this.#lastTurn.then(() => sleep(PAUSE_MS));
+    return this.#lastTurn;
+  }
+}

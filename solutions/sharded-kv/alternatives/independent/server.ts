@@ -1,0 +1,78 @@
+/**
+ * A replica of a group. A command that changes nothing, such as most reads, a repetition or one that
+ * is refused, is answered after a ReadIndex. All others go through the log.
+ */
+import type { Replicated, RequestArgs, ShardServer, Surroundings } from '../../contract.ts';
+import { Chores } from './chores.ts';
+import { isPlausible, wallTime } from './clock.ts';
+import { type Command, GroupState } from './group.ts';
+import { type Context, call, inTime, type Reply, refuse } from './protocol.ts';
+import { Router } from './router.ts';
+
+/** How soon a replica notices that it has become the leader. */
+const TICK_MS = 50;
+
+export default class Server implements ShardServer {
+  readonly #log: Replicated;
+  readonly #state: GroupState;
+  readonly #chores: Chores;
+
+  constructor(node: Context, log: Replicated, { group, controllers }: Surroundings) {
+    this.#log = log;
+    this.#state = new GroupState(group);
+    this.#chores = new Chores(this.#state, new Router(node, controllers), {
+      isLeader: () => log.isLeader,
+      sender: (message) => (replica) =>
+        replica === node.id ? inTime(this.#handle(message)) : call(node, replica, 'peer', message),
+      propose: (chore) => inTime(this.#handle(chore)),
+    });
+    node.serve('request', (args) => this.#onRequest(args));
+    node.serve('peer', (message) => this.#handle(message));
+    setInterval(() => this.#chores.attend(), TICK_MS);
+  }
+
+  async #onRequest(args: RequestArgs): Promise<Reply> {
+    if (isPlausible(args)) return this.#handle({ ...args, kind: 'request', stamp: wallTime() });
+    // The wrong clock of a replica that does not lead is no reason to turn a client away.
+    return refuse((await this.#log.sync()) ? 'clock-skew' : 'not-leader');
+  }
+
+  async #handle(command: Command): Promise<Reply> {
+    if (!this.#log.isLeader) return refuse('not-leader');
+    if (this.#state.peek(command) !== undefined) {
+      // Refusals are confirmed too: a deposed leader could keep a client waiting forever.
+      if (!(await this.#log.sync())) return refuse('not-leader');
+      const reply = this.#state.peek(command);
+      if (reply !== undefined) return reply;
+    }
+    const reply = (await this.#log.submit(command)) as Reply | null;
+    this.#chores.attend();
+    return reply ?? refuse('not-leader');
+  }
+
+  /** @see StateMachine.apply */
+  apply(command: Command): Reply {
+    return this.#state.apply(command);
+  }
+
+  /** @see StateMachine.save */
+  save(): string {
+    return this.#state.save();
+  }
+
+  /** @see StateMachine.restore */
+  restore(state: string): void {
+    this.#state.restore(state);
+  }
+
+  /** @see ShardServer.status */
+  status(): ReturnType<ShardServer['status']> {
+    const { config, served } = this.#state;
+    return { num: config.num, serving: [...served.keys()].sort((a, b) => a - b) };
+  }
+
+  /** @see ShardServer.dump */
+  dump(): Readonly<Record<string, string>> {
+    return this.#state.dump();
+  }
+}
