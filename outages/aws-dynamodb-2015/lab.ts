@@ -1,14 +1,26 @@
 /** Amazon DynamoDB, 20 September 2015, in miniature: a retry storm that outlives its cause. */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
+import { seedsFor } from '../../labs/kit/cases.ts';
+import { CLAUSES } from './checks/clauses.ts';
+import { ENVELOPE, LARGER_MEMBERSHIPS, LARGEST, MORE_SERVERS, USUAL } from './checks/envelope.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { RetryStormContract } from './checks/types.ts';
 import { questions } from './feedback/questions.ts';
-import { normalOperation, oneServerCutOff, recoversFromCut } from './scenarios/f-fix.ts';
+import {
+  FLAP_GAPS_MS,
+  flappingNetwork,
+  LONG_CUTS,
+  longCut,
+  normalOperation,
+  oneServerCutOff,
+  outageAfterOutage,
+  recoversFromCut,
+} from './scenarios/f-fix.ts';
+import { anyCuts, hunts } from './scenarios/h-cuts.ts';
 import { capacityAloneFails, pauseAndCapacityRecover, staysDown } from './scenarios/r-reproduce.ts';
 
-const REGION = { s: 100, m: 1 };
-const DOUBLE_SIZE = { s: 200, m: 1 };
+const REGION = USUAL.nodes;
 
 export default defineOutage<RetryStormContract>({
   slug: 'aws-dynamodb-2015',
@@ -24,6 +36,9 @@ export default defineOutage<RetryStormContract>({
   given: ['contract.ts', 'system/storage.ts', 'system/metadata.ts'],
   methods: { s: ['begin', 'networkIsBack'], m: ['configure', 'work'], o: ['trigger'] },
   peers: { s: ['m'], m: [], o: [] },
+  clauses: CLAUSES,
+  envelope: ENVELOPE,
+  hunts,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -59,7 +74,7 @@ export default defineOutage<RetryStormContract>({
     {
       id: 'F1',
       title: 'all servers lose the network for 5 s, and are back within a minute',
-      points: 8,
+      points: 6,
       nodes: REGION,
       lookAt: 'what do 100 servers do when none of them is answered?',
       run: recoversFromCut(),
@@ -67,31 +82,31 @@ export default defineOutage<RetryStormContract>({
     {
       id: 'F2',
       title: 'twice as many servers are back within a minute, too',
-      points: 7,
-      nodes: DOUBLE_SIZE,
+      points: 5,
+      nodes: MORE_SERVERS.nodes,
       lookAt: 'which constant in your repair is really a number of servers?',
-      run: recoversFromCut({ settings: { renewEveryMs: 60_000 } }),
+      run: recoversFromCut(MORE_SERVERS),
     },
     {
       id: 'F3',
       title: 'servers with memberships twice as large are back within a minute, too',
-      points: 7,
+      points: 6,
       nodes: REGION,
       lookAt: 'which constant in your repair is really the time an answer takes?',
-      run: recoversFromCut({ settings: { renewEveryMs: 60_000, answerMs: 240 } }),
+      run: recoversFromCut(LARGER_MEMBERSHIPS),
     },
     {
       id: 'F4',
       title: 'twice as many servers with memberships twice as large are back within a minute, too',
-      points: 7,
-      nodes: DOUBLE_SIZE,
+      points: 6,
+      nodes: LARGEST.nodes,
       lookAt: 'how long does it take to answer everybody once, and who asks twice meanwhile?',
-      run: recoversFromCut({ settings: { renewEveryMs: 60_000, answerMs: 240 } }),
+      run: recoversFromCut(LARGEST),
     },
     {
       id: 'F5',
       title: 'a cut of 30 s is as harmless as one of 5 s',
-      points: 5,
+      points: 4,
       nodes: REGION,
       lookAt: 'where has your repair got to after 30 s of failures, and how does it get back?',
       run: recoversFromCut({ forMs: 30_000 }),
@@ -100,7 +115,7 @@ export default defineOutage<RetryStormContract>({
       id: 'F6',
       title:
         'a server that cannot confirm its membership stops serving, and comes back; then the cut',
-      points: 6,
+      points: 5,
       nodes: REGION,
       lookAt: 'what is a membership for?',
       run: oneServerCutOff,
@@ -109,7 +124,7 @@ export default defineOutage<RetryStormContract>({
       id: 'F7',
       title:
         'in normal operation every server is answered at once, and asks once a period; then the cut',
-      points: 6,
+      points: 5,
       nodes: REGION,
       lookAt: 'what does your repair do when nothing is wrong?',
       run: normalOperation,
@@ -118,11 +133,46 @@ export default defineOutage<RetryStormContract>({
       id: 'F8',
       title:
         'in a cut of four minutes all servers stop serving in time, and are back a minute after it',
-      points: 4,
+      points: 3,
       nodes: REGION,
       seeds: SCRIPTED_SEEDS,
       lookAt: 'what grows while a server gets no answer, and what limits it?',
       run: recoversFromCut({ forMs: 240_000 }),
+    },
+    {
+      id: 'F9',
+      title: 'five outages in a row end like the first, and leave nothing behind',
+      points: 3,
+      nodes: REGION,
+      seeds: SCRIPTED_SEEDS,
+      lookAt: 'what does your repair use up, set only once, or leave running?',
+      run: outageAfterOutage,
+    },
+    {
+      id: 'F10',
+      title: 'a network that comes and goes does no more harm than one that stays away',
+      points: 2,
+      nodes: REGION,
+      seeds: seedsFor(FLAP_GAPS_MS),
+      lookAt: 'what does a server conclude when it is told that the network is back?',
+      run: flappingNetwork,
+    },
+    {
+      id: 'F11',
+      title: 'cuts of up to ten minutes end in time, in larger regions too',
+      points: 2,
+      nodes: REGION,
+      sizes: LONG_CUTS.map(({ nodes }) => nodes),
+      seeds: seedsFor(LONG_CUTS),
+      lookAt: 'which number in your repair fits only one period, or one length of a cut?',
+      run: longCut,
+    },
+    {
+      id: 'F12',
+      title: 'the contract holds under random cuts',
+      points: 3,
+      seeds: SWARM_SEEDS,
+      ...anyCuts,
     },
   ],
 });

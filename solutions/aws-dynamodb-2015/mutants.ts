@@ -53,6 +53,13 @@ function repair(
 const LEAVE_CALL = 'this.#server.leave();';
 const ENQUEUE = 'this.#queue.push(question);';
 const QUEUE = 'readonly #queue: Q[] = [];';
+const ASK = 'await this.#server.ask(WAIT_MS);';
+
+const renew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
+const admit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });
+const withField = (field: string) =>
+  renew('readonly #server: Server;', `readonly #server: Server;\n${field}`);
+const UNTIL_EXPIRY_MS = 'this.#server.maxAgeMs - this.#server.ageMs';
 
 export default defineMutants([
   mutateTrigger('few-servers', {
@@ -300,4 +307,105 @@ export default defineMutants([
       },
     ],
   },
+  mutateAdmission('answers-for-free', {
+    bug: 'The service tries to send the reply without computing it.',
+    killedBy: 'F1',
+    find: ENQUEUE,
+    replace:
+      'for (const value of Object.values(question)) if (typeof value === "function") value();',
+  }),
+  repair(
+    'waits-for-the-missing',
+    'F6',
+    'The service takes a silent server for overload, and sheds every tenth question.',
+    [
+      admit(QUEUE, `${QUEUE}\nreadonly #heardAtMs = new Map<string, number>();`),
+      admit(
+        ENQUEUE,
+        `this.#heardAtMs.set(question.from, Date.now());\nif (Date.now() - Math.min(...this.#heardAtMs.values()) > 90_000 && Math.random() < 0.1) return;\n${ENQUEUE}`,
+      ),
+    ],
+  ),
+  repair('retry-budget-never-refilled', 'F9', 'A server has 25 retries for its whole life.', [
+    withField('#retries = 25;'),
+    pause(`if (--this.#retries < 0) await new Promise(() => {});\n${PAUSE}`),
+  ]),
+  repair(
+    'lease-timer-armed-once',
+    'F9',
+    'The timer that ends the service is not set again once it has fired.',
+    [
+      withField('#lease: ReturnType<typeof setTimeout> | undefined;\n#hasExpired = false;'),
+      renew(
+        LEAVE_CALL,
+        `if (!this.#hasExpired) this.#lease ??= setTimeout(() => {\nthis.#hasExpired = true;\n${LEAVE_CALL}\n}, ${UNTIL_EXPIRY_MS});`,
+      ),
+      renew(ASK, `${ASK}\nclearTimeout(this.#lease);\nthis.#lease = undefined;`),
+    ],
+  ),
+  repair(
+    'probe-outlives-the-outage',
+    'F9',
+    'A server that has failed probes the service once a minute, and never stops.',
+    [
+      withField('#probe: ReturnType<typeof setInterval> | undefined;'),
+      pause(
+        `this.#probe ??= setInterval(() => this.#server.ask(WAIT_MS).catch(() => {}), 60_000);\n${PAUSE}`,
+      ),
+    ],
+  ),
+  repair(
+    'overload-mode-for-good',
+    'F9',
+    'Once its line has been long, the service refuses a question now and then, for good.',
+    [
+      admit(QUEUE, `${QUEUE}\n#isOverloaded = false;`),
+      admit(
+        ENQUEUE,
+        `this.#isOverloaded ||= this.#queue.length > 30;\nif (this.#isOverloaded && Math.random() < 0.02) return;\n${ENQUEUE}`,
+      ),
+    ],
+  ),
+  repair(
+    'flap-damping',
+    'F10',
+    'Each return of the network in quick succession quadruples the first pause, in which a server goes on serving.',
+    [
+      withField('#returns = 0;\n#returnedAtMs = 0;'),
+      renew(
+        LOOP,
+        `if (_reason === 'network-is-back') {\nthis.#returns = Date.now() - this.#returnedAtMs < 30_000 ? this.#returns + 1 : 0;\nthis.#returnedAtMs = Date.now();\nawait sleep(Math.random() * 1000 * 4 ** this.#returns);\n}\n${LOOP}`,
+      ),
+    ],
+  ),
+  repair(
+    'gives-up-after-five-minutes',
+    'F11',
+    'After five minutes without an answer, a server takes itself for retired.',
+    [pause(`if (this.#server.ageMs > 300_000) await new Promise(() => {});\n${PAUSE}`)],
+  ),
+  repair(
+    'pause-grows-with-the-period',
+    'F11',
+    'Pauses grow up to one and a half periods, which is over a minute in a larger region.',
+    [
+      renew(
+        'Math.min(2 * limitMs, PAUSE_MAX_MS)',
+        'Math.min(1.3 * limitMs, 1.5 * this.#server.renewEveryMs)',
+      ),
+    ],
+  ),
+  repair(
+    'leaves-a-moment-late',
+    'F6',
+    'A timer takes the server out of service, a twentieth of a second too late.',
+    [
+      renew(
+        LOOP,
+        `const lease = setTimeout(() => this.#server.leave(), ${UNTIL_EXPIRY_MS} + 50);\n${LOOP}`,
+      ),
+      renew(`${LEAVE_CALL}\n`, ''),
+      renew(ASK, `${ASK}\nclearTimeout(lease);`),
+    ],
+  ),
 ]);

@@ -50,6 +50,42 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'copies-questions',
+    what: 'The line holds copies of the questions, each with its deadline.',
+    edit: [
+      admit(
+        'push(question)',
+        'push({ ...question, dueAtMs: question.arrivedAtMs + question.waitMs })',
+      ),
+    ],
+  },
+  {
+    name: 'strict',
+    what: 'The reference, but it throws when the system breaks a promise of contract.ts.',
+    edit: [
+      renew(
+        'async confirm(_reason: Reason): Promise<void> {',
+        `#isConfirming = false;
+        async confirm(reason: Reason): Promise<void> {
+          const { ageMs, maxAgeMs, renewEveryMs } = this.#server;
+          if (this.#isConfirming) throw new Error('two confirmations at once');
+          if (reason !== 'period' && reason !== 'network-is-back') throw new Error(reason);
+          if (ageMs < 0 || maxAgeMs !== 2 * renewEveryMs) throw new Error('a wrong age');
+          this.#isConfirming = true;
+          await this.#retry();
+          if (!this.#server.inService) throw new Error('confirmed, and not in service');
+          this.#isConfirming = false;
+        }
+        async #retry(): Promise<void> {`,
+      ),
+      admit(
+        'this.#queue.push(question);',
+        `if (question.arrivedAtMs > Date.now() || question.waitMs !== 1000) throw new Error('a wrong question');
+        this.#queue.push(question);`,
+      ),
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: a timer ends the service, no pauses, the neediest server first.',
     edit: fromIndependent('admit.ts', 'renew.ts'),

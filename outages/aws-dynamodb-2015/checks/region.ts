@@ -7,11 +7,6 @@ import type { Disturbance, Settings } from '../contract.ts';
 import type { RetryStormContract } from './types.ts';
 
 const METADATA = 'm1';
-/**
- * Tolerance for rounding: servers report whole milliseconds and a timer takes at least one, so
- * leaving right at the limit is in time.
- */
-const ROUNDING_MS = 2;
 
 /** The load is a fifth of the capacity of the metadata service: 3.3 requests a second, of 16.7. */
 export const DEFAULT_SETTINGS: Settings = { renewEveryMs: 30_000, answerMs: 120, receiveMs: 2 };
@@ -26,10 +21,13 @@ export class Region {
   /** For each server that is out of service, the time at which it left. */
   readonly #outSinceMs = new Map<string, number>();
   readonly #confirmedAtMs = new Map<string, number>();
+  readonly #cuts = new Set<ReadonlySet<string>>();
+  readonly #everCutOff = new Set<string>();
+  readonly #leavers: string[] = [];
+  #networkBackAtMs = 0;
   #settings: Settings;
   #cpus = CPUS;
   #confirmed = 0;
-  #departures = 0;
   #otherCause: string | undefined;
   readonly #latenciesMs: number[] = [];
 
@@ -69,7 +67,12 @@ export class Region {
 
   /** How often a server has left the service. */
   get departures(): number {
-    return this.#departures;
+    return this.#leavers.length;
+  }
+
+  /** The server of each departure, in order of time. */
+  get leavers(): readonly string[] {
+    return this.#leavers;
   }
 
   /** Requests sent so far, in the whole region. */
@@ -96,6 +99,10 @@ export class Region {
     return this.#settings.renewEveryMs;
   }
 
+  get answerMs(): number {
+    return this.#settings.answerMs;
+  }
+
   get cpus(): number {
     return this.#cpus;
   }
@@ -110,13 +117,23 @@ export class Region {
     return this.#latenciesMs;
   }
 
-  /** The servers in service whose membership is older than `ageMs`, and its age. */
-  staleServers(ageMs: number): readonly { server: string; ageMs: number }[] {
-    const { nowMs } = this.#cluster;
-    return this.servers
-      .filter((server) => !this.#outSinceMs.has(server))
-      .map((server) => ({ server, ageMs: nowMs - (this.#confirmedAtMs.get(server) ?? 0) }))
-      .filter((entry) => entry.ageMs > ageMs + ROUNDING_MS);
+  /** The servers that have lost their network at some time. */
+  get everCutOff(): ReadonlySet<string> {
+    return this.#everCutOff;
+  }
+
+  /** For how long every server has had its network: 0 during a cut. */
+  get networkBackForMs(): number {
+    return Math.max(0, this.#cluster.nowMs - this.#networkBackAtMs);
+  }
+
+  isInService(server: string): boolean {
+    return !this.#outSinceMs.has(server);
+  }
+
+  /** Before its first confirmation, a server's membership counts from the start of the run. */
+  membershipAgeMs(server: string): number {
+    return this.#cluster.nowMs - (this.#confirmedAtMs.get(server) ?? 0);
   }
 
   /** Injects the fault of a trigger event now, and ends it after its duration. */
@@ -126,11 +143,7 @@ export class Region {
     switch (event.do) {
       case 'cut-network': {
         const count = Math.round(event.share * this.servers.length);
-        const cut = cluster.draw.shuffle(this.servers).slice(0, count);
-        cluster.markChart(
-          `${count} of ${this.servers.length} servers lose the network for ${seconds}`,
-        );
-        this.cutOff(cut, event.forMs);
+        this.cutOff(cluster.draw.shuffle(this.servers).slice(0, count), event.forMs);
         break;
       }
       case 'stop-metadata':
@@ -153,17 +166,21 @@ export class Region {
     }
   }
 
-  /** Cuts servers off; they notice when the network is back. */
+  /** Cuts servers off. Each notices when the last of its cuts is over. */
   cutOff(servers: readonly string[], forMs: number): void {
     const cluster = this.#cluster;
+    const who =
+      servers.length === 1
+        ? `${servers[0]} loses`
+        : `${servers.length} of ${this.servers.length} servers lose`;
+    cluster.markChart(`${who} the network for ${forMs / 1000} s`);
     cluster.cut(servers, METADATA);
     cluster.cut(METADATA, servers);
-    cluster.after(forMs, () => {
-      cluster.mend(servers, METADATA);
-      cluster.mend(METADATA, servers);
-      cluster.markChart(MARKS.back);
-      for (const server of servers) cluster.invoke(server, 'networkIsBack');
-    });
+    this.#networkBackAtMs = Math.max(this.#networkBackAtMs, cluster.nowMs + forMs);
+    for (const server of servers) this.#everCutOff.add(server);
+    const cut = new Set(servers);
+    this.#cuts.add(cut);
+    cluster.after(forMs, () => this.#endCut(cut));
   }
 
   /** Multiplies the CPUs of the metadata service. */
@@ -185,6 +202,18 @@ export class Region {
     });
   }
 
+  #endCut(cut: ReadonlySet<string>): void {
+    const cluster = this.#cluster;
+    this.#cuts.delete(cut);
+    const others = [...this.#cuts];
+    const freed = [...cut].filter((server) => !others.some((other) => other.has(server)));
+    if (freed.length === 0) return;
+    cluster.mend(freed, METADATA);
+    cluster.mend(METADATA, freed);
+    cluster.markChart(others.length === 0 ? MARKS.back : `${MARKS.back} for ${freed.length}`);
+    for (const server of freed) cluster.invoke(server, 'networkIsBack');
+  }
+
   #bootMetadata(): void {
     this.#configure(this.#settings);
     this.#startWorkers(this.#cpus);
@@ -202,7 +231,7 @@ export class Region {
   #onEmit(...[node, name, value]: Emitted<RetryStormContract>): void {
     if (name === 'left') {
       this.#outSinceMs.set(node, this.#cluster.nowMs);
-      this.#departures++;
+      this.#leavers.push(node);
     }
     if (name !== 'confirmed') return;
     this.#outSinceMs.delete(node);

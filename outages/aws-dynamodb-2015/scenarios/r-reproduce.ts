@@ -48,7 +48,7 @@ function expectDown(
   const inService = Math.round(region.inServiceShare * region.servers.length);
   cluster.expect(region.inServiceShare <= DOWN_SHARE, {
     ruleId,
-    rule: `${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, Part R)`,
+    rule: `${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${inService} of ${region.servers.length} servers are in service`,
     lookAt: LOOK_AT[ruleId],
   });
@@ -81,7 +81,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   );
   cluster.expect(region.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'Only the network failed in 2015 (handout, Part R)',
+    rule: 'Only the network failed in 2015 (handout, The contract)',
     evidence: `the region stays down, but ${region.otherCause}`,
     lookAt: 'who asks for its membership after a failure of the network, and when?',
   });
@@ -93,7 +93,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   );
   cluster.expect(amplification >= 10, {
     ruleId: 'amplification',
-    rule: 'Questions are asked at ten times the usual rate or more (handout, Part R)',
+    rule: 'Questions are asked at ten times the usual rate or more (handout, The contract)',
     evidence: `${((now.requests - before.requests) / seconds).toFixed(1)} questions a second, usually ${askedPerS.toFixed(1)}`,
     lookAt: 'how often does one server ask while nobody answers?',
   });
@@ -119,7 +119,7 @@ export function pauseAndCapacityRecover(cluster: Cluster<RetryStormContract>): v
   cluster.run(50_000 + 30_000);
   cluster.expect(region.inServiceShare >= 0.99, {
     ruleId: 'no-way-back',
-    rule: 'A pause in which capacity is added ends the outage, as it did in 2015 (handout, Part R)',
+    rule: 'A pause in which capacity is added ends the outage, as it did in 2015 (handout, The contract)',
     evidence: `30 s after the pause ${percent(region.inServiceShare)} of the servers are in service`,
     lookAt: 'what is still broken when the questions are let in again?',
   });

@@ -7,12 +7,14 @@ import { Admission } from '../admit.ts';
 import type { MetadataContext, Question, Settings } from '../contract.ts';
 
 interface PendingQuestion extends Question {
-  readonly answer: () => void;
+  /** The key to the reply. `Admission` sees only this, so no reply leaves without the work. */
+  readonly ticket: object;
 }
 
 export class Metadata {
   readonly #node: MetadataContext;
   readonly #admission: Admission<PendingQuestion> = new Admission();
+  readonly #replies = new WeakMap<object, () => void>();
   #settings: Settings = { renewEveryMs: 0, answerMs: 0, receiveMs: 0 };
   /** Workers that found nothing to do. */
   #idle: (() => void)[] = [];
@@ -34,7 +36,7 @@ export class Metadata {
       if (question === undefined) await new Promise<void>((resume) => this.#idle.push(resume));
       else {
         await this.#node.work(this.#settings.answerMs);
-        question.answer();
+        this.#replies.get(question.ticket)?.();
       }
     }
   }
@@ -43,8 +45,10 @@ export class Metadata {
   async #receive(from: string, waitMs: number): Promise<{ partitions: number }> {
     const arrivedAtMs = Date.now();
     await this.#node.work(this.#settings.receiveMs);
-    await new Promise<void>((answer) => {
-      this.#admission.offer({ from, arrivedAtMs, waitMs, answer });
+    await new Promise<void>((reply) => {
+      const ticket = {};
+      this.#replies.set(ticket, reply);
+      this.#admission.offer({ from, arrivedAtMs, waitMs, ticket });
       this.#idle.pop()?.();
     });
     return { partitions: 40 };

@@ -1,0 +1,28 @@
+/**
+ * A swarm for an outage whose faults are its own events. Such an event does more than a fault of
+ * the envelope could: it tells servers that their network is back, or empties a cache. So it is an
+ * operation, and may outlast the plan.
+ */
+import { type Cluster, type Contract, type SwarmOptions, swarm } from 'faultlab';
+
+type Input = Readonly<Record<string, unknown>>;
+
+export interface EventSwarmOptions<C extends Contract, Event extends Input>
+  extends SwarmOptions<C, Event> {
+  /** Lets time pass until all events that have begun are over. */
+  awaitEnd(cluster: Cluster<C>): void;
+}
+
+/** Like `swarm()`, but the story says that all faults are over only once the events are. */
+export function eventSwarm<C extends Contract, Event extends Input>(
+  options: EventSwarmOptions<C, Event>,
+) {
+  const scenario = swarm(options);
+  return {
+    ...scenario,
+    run(cluster: Cluster<C>): void {
+      options.awaitEnd(cluster);
+      scenario.run(cluster);
+    },
+  };
+}

@@ -1,0 +1,43 @@
+/** The regions and the cuts that a repair must withstand. */
+import type { Envelope } from 'faultlab';
+import { DEFAULT_SETTINGS } from './region.ts';
+
+/** A larger region asks half as often, so that its load is a fifth of the capacity, too. */
+const LARGER = { ...DEFAULT_SETTINGS, renewEveryMs: 60_000 };
+const LARGER_ANSWERS = { ...LARGER, answerMs: 2 * DEFAULT_SETTINGS.answerMs };
+
+export const USUAL = { nodes: { s: 100, m: 1 }, settings: DEFAULT_SETTINGS };
+export const MORE_SERVERS = { nodes: { s: 200, m: 1 }, settings: LARGER };
+export const LARGER_MEMBERSHIPS = { nodes: USUAL.nodes, settings: LARGER_ANSWERS };
+/**
+ * Answering all of its servers once takes 24 s of the minute. So little is left that it meets one
+ * short cut only, and is not in the envelope.
+ */
+export const LARGEST = { nodes: MORE_SERVERS.nodes, settings: LARGER_ANSWERS };
+
+/** The regions of the envelope, in the order of its sizes. */
+export const REGIONS = [USUAL, MORE_SERVERS, LARGER_MEMBERSHIPS] as const;
+
+export const LONGEST_CUT_MS = 600_000;
+
+export type Cut = {
+  /** A region that has fewer loses all. */
+  readonly servers: number;
+  readonly seconds: number;
+};
+
+export const ENVELOPE: Envelope<Cut> = {
+  sizes: [USUAL.nodes, MORE_SERVERS.nodes, LARGER_MEMBERSHIPS.nodes],
+  roles: { s: 'storage server', m: 'metadata service' },
+  // Servers are told when their network is back, so a cut is an operation.
+  faults: {},
+  longestFaultMs: LONGEST_CUT_MS,
+  inputs: {
+    servers: [1, 20, 60, 200, 200, 200],
+    seconds: [0.1, 2, 5, 15, 25, 40, 55, 70, 100, 130, LONGEST_CUT_MS / 1000],
+  },
+  inputLabels: {
+    servers: 'In part F it cuts the network, again and again, and cuts overlap. Servers in one cut',
+    seconds: 'Seconds that a cut lasts',
+  },
+};

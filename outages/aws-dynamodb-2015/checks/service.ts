@@ -1,0 +1,124 @@
+/**
+ * The rules of part F about who is in service. They are watched for the whole run, so that they
+ * hold whatever a scenario does to the region.
+ */
+import type { Cluster } from 'faultlab';
+import { lastCalls, lastCallsOf } from '../../../labs/kit/calls.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import type { Settings } from '../contract.ts';
+import { RecentLoad } from '../feedback/recent-load.ts';
+import { DEFAULT_SETTINGS, Region } from './region.ts';
+import type { RetryStormContract } from './types.ts';
+
+/** The region must have recovered this long after the network is back. */
+export const RECOVERY_MS = 60_000;
+/** A run then goes on until the memberships from before the cut would have expired. */
+const STAYS_HEALTHY_MS = 65_000;
+const HEALTHY_SHARE = 0.99;
+const SAMPLE_MS = 1000;
+/** Servers report whole milliseconds and a timer takes at least one, so the limit is in time. */
+const ROUNDING_MS = 2;
+
+type RegionCluster = Cluster<RetryStormContract>;
+
+/** The region of this run. The first call sets it up, and begins to watch it. */
+export function watchedRegion(
+  cluster: RegionCluster,
+  settings: Settings = DEFAULT_SETTINGS,
+): Region {
+  return cluster.state('region', () => {
+    const region = new Region(cluster, settings);
+    watchExpiry(cluster, region);
+    watchRecovery(cluster, region);
+    return region;
+  });
+}
+
+/** Looks at each server just after its membership expires. */
+function watchExpiry(cluster: RegionCluster, region: Region): void {
+  const ageMaxMs = 2 * region.renewEveryMs;
+  const check = (server: string) => {
+    const ageMs = region.membershipAgeMs(server);
+    if (!region.isInService(server) || ageMs <= ageMaxMs + ROUNDING_MS) return;
+    cluster.fail({
+      kind: 'safety',
+      ruleId: 'stale-membership',
+      rule: `A server whose membership is older than two periods is not in service: its partitions may be another's (handout, The contract)`,
+      evidence: `${server} is still in service at ${formatRoundedSeconds(cluster.nowMs)}; its membership dates from ${formatRoundedSeconds(cluster.nowMs - ageMs)}, and is good for ${formatRoundedSeconds(ageMaxMs)}`,
+      lookAt: 'who calls `leave` in time, even while this server sleeps or waits for an answer?',
+      picture: lastCallsOf(cluster, server),
+    });
+  };
+  const schedule = (server: string) => {
+    const restMs = Math.max(0, ageMaxMs - region.membershipAgeMs(server));
+    cluster.after(restMs + ROUNDING_MS + 1, () => check(server));
+  };
+  for (const server of region.servers) schedule(server);
+  cluster.onEmit((...[server, name]) => {
+    if (name === 'confirmed') schedule(server);
+  });
+}
+
+function watchRecovery(cluster: RegionCluster, region: Region): void {
+  const load = new RecentLoad(region);
+  const sample = () => {
+    load.sample(cluster.nowMs);
+    if (region.everCutOff.size > 0 && region.networkBackForMs >= RECOVERY_MS) {
+      expectHealthy(cluster, region, load);
+      expectLoneServerBack(cluster, region);
+    }
+    cluster.after(SAMPLE_MS, sample);
+  };
+  sample();
+}
+
+function expectHealthy(cluster: RegionCluster, region: Region, load: RecentLoad): void {
+  if (region.inServiceShare >= HEALTHY_SHARE) return;
+  const [server, sinceMs = 0] = region.longestOutOfService ?? [];
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'recovery',
+    rule: `From ${formatRoundedSeconds(RECOVERY_MS)} after the cut onwards, ${percent(HEALTHY_SHARE)} of the servers are in service (handout, The contract)`,
+    evidence: `${formatRoundedSeconds(region.networkBackForMs)} after the network is back ${percent(region.inServiceShare)} are in service; per second: ${load.describe()}`,
+    lookAt: load.chooseQuestion(),
+    picture: lastCalls(cluster, {
+      title: `of ${server}, which left the service at ${formatRoundedSeconds(sinceMs)}`,
+      pick: ({ from }) => from === server,
+    }),
+  });
+}
+
+function expectLoneServerBack(cluster: RegionCluster, region: Region): void {
+  const [server, another] = region.everCutOff;
+  if (server === undefined || another !== undefined || region.isInService(server)) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'gives-up',
+    rule: `A server that was cut off alone is back within ${formatRoundedSeconds(RECOVERY_MS)} (handout, The contract)`,
+    evidence: `${server} is out of service ${formatRoundedSeconds(region.networkBackForMs)} after its network is back`,
+    lookAt: 'what makes a server that has given up ask again?',
+    picture: lastCallsOf(cluster, server),
+  });
+}
+
+/** Runs until the network has been back for `ms`. */
+export function runUntilBackFor(cluster: RegionCluster, ms: number): void {
+  const region = watchedRegion(cluster);
+  while (region.networkBackForMs < ms) cluster.run(SAMPLE_MS);
+}
+
+/**
+ * Runs until the last cut is over, and the region has had to stay healthy for a while. Returns how
+ * long it took to recover.
+ */
+export function awaitRecovery(cluster: RegionCluster): number {
+  const region = watchedRegion(cluster);
+  let recoveredAfterMs: number | undefined;
+  while (region.networkBackForMs < RECOVERY_MS + STAYS_HEALTHY_MS) {
+    cluster.run(SAMPLE_MS);
+    if (region.networkBackForMs === 0 || region.inServiceShare < HEALTHY_SHARE)
+      recoveredAfterMs = undefined;
+    else recoveredAfterMs ??= region.networkBackForMs;
+  }
+  return recoveredAfterMs ?? 0;
+}

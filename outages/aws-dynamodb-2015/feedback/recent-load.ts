@@ -1,0 +1,43 @@
+/** The questions and answers of the last seconds, which show what keeps servers out of service. */
+import type { Region } from '../checks/region.ts';
+
+const SAMPLES_MAX = 11;
+
+interface Sample extends Pick<Region, 'requests' | 'replies' | 'confirmed'> {
+  readonly atMs: number;
+}
+
+export class RecentLoad {
+  readonly #region: Region;
+  readonly #samples: Sample[] = [];
+
+  constructor(region: Region) {
+    this.#region = region;
+  }
+
+  sample(atMs: number): void {
+    const { requests, replies, confirmed } = this.#region;
+    if (this.#samples.push({ atMs, requests, replies, confirmed }) > SAMPLES_MAX)
+      this.#samples.shift();
+  }
+
+  describe(): string {
+    const format = (counter: keyof Sample) => this.#perSecond(counter).toFixed(1);
+    return `${format('requests')} questions, ${format('replies')} answers, ${format('confirmed')} of them in time`;
+  }
+
+  chooseQuestion(): string {
+    const replies = this.#perSecond('replies');
+    if (this.#perSecond('confirmed') < 0.5 * replies)
+      return 'which of the answers being worked on is somebody still waiting for?';
+    if (replies < 0.8 * this.#perSecond('requests'))
+      return 'there are more questions than answers: do the servers ask in one burst, or does the service refuse too many?';
+    return 'the answers come in time: when does a server that is out of service ask next, and why did it leave?';
+  }
+
+  #perSecond(counter: keyof Sample): number {
+    const [first, last] = [this.#samples.at(0), this.#samples.at(-1)];
+    if (first === undefined || last === undefined) return 0;
+    return (1000 * (last[counter] - first[counter])) / (last.atMs - first.atMs);
+  }
+}
