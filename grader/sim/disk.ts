@@ -109,9 +109,10 @@ export class SimDisk {
   #change(file: string, change: FileChange): 'ok' | 'ENOSPC' {
     const inode = this.#files.get(file);
     const content = apply(inode?.content ?? '', change);
-    if (this.sizeBytes - (inode?.content.length ?? 0) + content.length > this.limitBytes) {
-      return 'ENOSPC';
-    }
+    const sizeAfter = this.sizeBytes - (inode?.content.length ?? 0) + content.length;
+    // Truncating frees space, so it works on a disk that is over its limit.
+    const isFreeing = change.kind === 'truncate' && sizeAfter <= this.sizeBytes;
+    if (sizeAfter > this.limitBytes && !isFreeing) return 'ENOSPC';
     if (inode === undefined) {
       this.#files.set(file, { content, durable: '', unsynced: [change], created: false });
     } else {
