@@ -23,10 +23,10 @@ it('names the nearest command', async () => {
     {
       "code": 2,
       "err": "lab: there is no command "tset"; did you mean test?
-      allowed: list, progress, start, test, hunt, replay, view, conform, up, shell,
-               logs, verify, down, hint, explain, status, diff, reset, grade, batch,
-               merge, compare, new, check, export, pack, seed-set, check-history,
-               tla, doctor, demo
+      allowed: init, track, list, progress, start, test, hunt, replay, view,
+               conform, up, shell, logs, verify, down, hint, explain, status, diff,
+               reset, grade, batch, merge, compare, new, check, export, pack,
+               seed-set, check-history, tla, doctor, demo
       do: lab --help
     ",
       "out": "",
@@ -50,8 +50,8 @@ it('names the nearest option', async () => {
     {
       "code": 2,
       "err": "lab: there is no option --sed of "lab test"; did you mean --seed?
-      allowed: --part, --scenario, --seeds, --seed, --watch, --with-reference,
-               --inspect, --json, --jobs, --shrink-budget, --help
+      allowed: --part, --scenario, --seeds, --seed, --watch, --verbose,
+               --with-reference, --inspect, --json, --jobs, --shrink-budget, --help
       do: lab test --help
     ",
       "out": "",

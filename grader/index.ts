@@ -44,8 +44,10 @@ export type {
   RequestOutcome,
 } from './cluster/interface.ts';
 export type { Randomization } from './cluster/node-rules.ts';
+export { beginCall, type PendingCall } from './cluster/pending-call.ts';
 export { endAfter, endFaults } from './cluster/timed-faults.ts';
 export * from './deprecated.ts';
+export type { Benchmark } from './lab/benchmark.ts';
 export type { Clause, Connectivity, SimulatedClause } from './lab/clause.ts';
 export type { ActionCall, Conformance, ConformanceStep } from './lab/conformance.ts';
 export type { Envelope } from './lab/envelope.ts';
@@ -78,6 +80,7 @@ export {
   type TriggerEvent,
   type TriggerStep,
 } from './lab/outage.ts';
+export { defineScenarios, type OwnScenario } from './lab/own-scenario.ts';
 export { type Actions, planned, type StepOf } from './lab/plan.ts';
 export type {
   DraftAnswer,
@@ -113,6 +116,7 @@ export {
   whatIfCrashed,
   whatIfLost,
 } from './questions/what-if.ts';
+export type { LegendEntry } from './results/legend.ts';
 export type { DescribedOperation, Failure, Finding, Report, Step } from './results/report.ts';
 export { seconds } from './results/text.ts';
 export type { Workload, Write } from './servers/harness/cluster/workload.ts';

@@ -1,142 +1,132 @@
 /**
- * `lab demo`: grades a skeleton, a mutant and the reference solution, and exits with 3 if any of
- * them gets an unexpected verdict.
+ * `lab demo [lab]`: one planted bug and its failure, then the same run on the reference solution.
+ * Nothing is canned: the command exits with 3 if either gets an unexpected verdict.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { replay } from '../../grader/grading/replay.ts';
-import type { Lab } from '../../grader/lab/lab.ts';
-import { failureLines, summaryLines } from '../../grader/report/terminal.ts';
-import type { Report, ScenarioResult } from '../../grader/results/report.ts';
-import { wrap } from '../../grader/results/text.ts';
+import { grade } from '../../grader/grading/grade.ts';
+import { type Replay, replay } from '../../grader/grading/replay.ts';
+import { course } from '../../grader/lab/catalog.ts';
+import type { SimulatedLab } from '../../grader/lab/lab.ts';
+import { legendOf } from '../../grader/lab/load.ts';
+import type { Mutant } from '../../grader/lab/mutant.ts';
+import { detailLines, failureLines, resultLines } from '../../grader/report/terminal.ts';
+import type { ScenarioResult } from '../../grader/results/report.ts';
+import { formatHours, wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
-import { gradeAndPrint } from '../grading/print.ts';
+import { laneLines } from '../runs/lanes.ts';
 import { pageFile, writePage } from '../runs/page.ts';
-import { outcomeLines, traceLines } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { ROOT, requireSolution, skeletonFolder } from '../workspace/root.ts';
-import { findLab } from '../workspace/select.ts';
+import { nextStepLines } from '../workspace/next-step.ts';
+import { requireSolution } from '../workspace/root.ts';
+import { findLab, referencesOf, requireSimulation } from '../workspace/select.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
-/** The `demo` entry of `labs/syllabus.json`: a lab, and the name of one of its mutants. */
-interface DemoConfig {
-  readonly lab: string;
-  readonly mutant: string;
-}
-
-const FAILURES_SHOWN = 2;
-const TRACE_LINES_SHOWN = 12;
+/** A longer run is not drawn in the terminal. Its failure has the steps that matter. */
+const DRAWN_EVENTS_MAX = 14;
 
 export const command = defineCommand({
-  summary: 'grade a skeleton, a famous bug and a solution, and replay the bug',
-  async run(ui) {
-    const config = readDemoConfig();
-    const lab = await findLab(config.lab).load();
-    requireSolution(lab.slug);
-    const stages = [
-      { title: 'The untouched skeleton', show: () => showSkeleton(ui, lab) },
-      { title: 'A famous bug', show: () => showMutant(ui, lab, config.mutant) },
-      { title: 'The reference solution', show: () => showSolution(ui, lab) },
-    ];
-    const outcomes: boolean[] = [];
-    for (const [i, { title, show }] of stages.entries()) {
-      ui.out(ui.style.colours.bold(`${i + 1}. ${title}`), '');
-      const isAsExpected = await show();
-      outcomes.push(isAsExpected);
-      if (!isAsExpected) ui.out('', 'This is not what the demo promises: a fault in the grader.');
-      ui.out('');
+  summary: 'show a bug, the run that finds it, and the same run mended',
+  arguments: { lab: { type: 'optional', help: 'such as raft (default: the first lab)' } },
+  async run(ui, { lab: slug = course[0]?.slug ?? '' }) {
+    const { lab, mutant } = await demoOf(slug);
+    const reference = {
+      lab: slug,
+      submission: requireSolution(slug),
+      uses: referencesOf(lab, lab.uses?.join(',')),
+    };
+    const gradeScenario = async (edits: Mutant['edit']) => {
+      const report = await grade({
+        ...reference,
+        edits,
+        only: [mutant.killedBy],
+        seeds: { mode: 'test' },
+        jobs: 1,
+      });
+      return report.parts[0]?.scenarios[0];
+    };
+    const [broken, mended] = await Promise.all([gradeScenario(mutant.edit), gradeScenario([])]);
+    if (broken?.firstBad === undefined || mended?.verdict !== 'passed') {
+      ui.out(
+        `${mutant.killedBy} does not tell ${mutant.name} from the solution: a fault in the grader.`,
+      );
+      return 3;
     }
-    ui.out(
-      'What to do next',
-      `  ${ui.command} start ${lab.slug}           begin the lab in work/${lab.slug}/`,
-      `  ${ui.command} test ${lab.slug} --watch    test on every save`,
-      `  ${ui.command} hint                 when you are stuck`,
-    );
-    return outcomes.every(Boolean) ? 0 : 3;
+    const run = {
+      ...reference,
+      scenario: broken.id,
+      seed: broken.firstBad.seed,
+      plan: broken.shrunk?.plan,
+    };
+    const brokenRun = await replay({ ...run, edits: mutant.edit });
+    await showBug(ui, { lab, mutant, result: broken, run: brokenRun });
+    showMended(ui, { lab, result: mended, run: await replay(run), brokenRun });
+    const why = `write it yourself (${formatHours(lab.hours)})`;
+    ui.out('', ...nextStepLines([{ args: `start ${slug}`, why }], ui));
+    // A replay must be the very run that the grading found.
+    return brokenRun.result.traceHash === (broken.shrunk ?? broken.firstBad).traceHash ? 0 : 3;
   },
 });
 
-function readDemoConfig(): DemoConfig {
-  const { demo } = JSON.parse(readFileSync(join(ROOT, 'labs', 'syllabus.json'), 'utf8'));
-  if (demo !== undefined) return demo;
-  const todo = 'add "demo": { "lab": …, "mutant": … } to labs/syllabus.json';
-  throw new UsageError({ what: 'this course has no demo', todo });
+/** The demo of a lab is the mutant that its handout shows. */
+async function demoOf(slug: string): Promise<{ lab: SimulatedLab; mutant: Mutant }> {
+  const entry = findLab(slug);
+  const noDemo = () => new UsageError({ what: `${slug} has no demo`, todo: `lab start ${slug}` });
+  const lab = requireSimulation(await entry.load(), noDemo);
+  requireSolution(slug);
+  const mutants = await entry.mutants();
+  const mutant = mutants.find(({ shown }) => shown) ?? mutants.find(({ killedBy }) => killedBy);
+  if (mutant === undefined) throw noDemo();
+  return { lab, mutant };
 }
 
-const scenariosIn = (report: Report) => report.parts.flatMap((p) => p.scenarios);
-const TEST_SEEDS = { mode: 'test' } as const;
-
-async function showSkeleton(ui: Ui, lab: Lab): Promise<boolean> {
-  const options = {
-    submission: skeletonFolder(lab.slug),
-    seeds: TEST_SEEDS,
-    shrinkBudget: 100_000,
-  };
-  const report = await gradeAndPrint(ui, lab, options, { silent: true });
-  const failed = scenariosIn(report).filter((s) => s.verdict === 'failed');
-  for (const result of failed.slice(0, FAILURES_SHOWN)) {
-    ui.out(...failureLines(lab.slug, result, ui.style), '');
-  }
-  ui.out(...summaryLines(report, ui.style));
-  return report.problems.length === 0 && report.earned === 0 && report.verdict === 'failed';
+interface Stage {
+  readonly lab: SimulatedLab;
+  readonly result: ScenarioResult;
+  readonly run: Replay;
 }
 
-async function showMutant(ui: Ui, lab: Lab, name: string): Promise<boolean> {
-  const mutants = await findLab(lab.slug).mutants();
-  const mutant = mutants.find((m) => m.name === name) ?? mutants[0];
-  if (mutant === undefined) return false;
-  const bugLines = wrap(mutant.bug, 76).map((line) => `  ${line}`);
-  ui.out(`The solution with a planted bug, ${mutant.name}:`, ...bugLines, '');
-  const bug = { submission: requireSolution(lab.slug), edits: mutant.edit };
-  let failure: ScenarioResult | undefined;
-  for (const mode of ['test', 'grade'] as const) {
-    const options = { ...bug, only: [mutant.killedBy], seeds: { mode } };
-    const report = await gradeAndPrint(ui, lab, options, { silent: true });
-    failure = scenariosIn(report).find((s) => s.verdict === 'failed');
-    if (failure) break;
-  }
-  if (!failure?.firstBad) {
-    ui.out(`Scenario ${mutant.killedBy} did not find it.`);
-    return false;
-  }
-  const { firstBad, shrunk } = failure;
-  const style = { ...ui.style, replayArguments: `--mutant ${mutant.name}` };
-  ui.out(
-    ...failureLines(lab.slug, failure, style),
-    '',
-    'The same run again, just its last events:',
-    '',
-  );
-  const plan = shrunk === undefined ? {} : { plan: shrunk.plan };
-  const run = { ...bug, lab: lab.slug, scenario: failure.id, seed: firstBad.seed, ...plan };
-  const replayed = await replay(run);
-  ui.out(...traceLines(replayed.trace, { from: 0 }).slice(-TRACE_LINES_SHOWN), '');
-  ui.out(...outcomeLines(replayed, ui).slice(-1));
-  const hash = shrunk?.traceHash ?? firstBad.traceHash;
-  const file = pageFile(lab.slug, failure.id, firstBad.seed);
-  const scenario = lab.parts.flatMap((p) => p.scenarios).find(({ id }) => id === failure.id);
+async function showBug(ui: Ui, { lab, mutant, result, run }: Stage & { mutant: Mutant }) {
+  const { style } = ui;
+  const { seed, finding } = run.result;
+  const flags = `--mutant ${mutant.name}`;
+  const file = pageFile(lab.slug, result.id, seed);
+  const command = `${ui.command} view ${lab.slug} ${result.id} ${flags}`;
   await writePage(file, {
-    replay: replayed,
-    title: scenario?.title ?? '',
+    replay: run,
+    title: result.title,
     lab: lab.title,
-    scenario: failure.id,
-    command: `${ui.command} view ${lab.slug} ${failure.id} --mutant ${mutant.name}`,
+    scenario: result.id,
+    command,
   });
-  ui.out(`  as a page, for your browser: ${displayPath(file)}`);
-  const isSame = replayed.result.traceHash === hash;
-  ui.out(`  ${isSame ? 'the same as' : 'NOT the same as'} when it was found: ${hash}`);
-  return isSame;
+  ui.out(style.colours.bold(`${lab.title}, with a bug`), ...wrap(mutant.bug, 80), '');
+  const diagram = diagramOf(run);
+  if (diagram.length > 0) {
+    const evidence = detailLines('Evidence', finding?.evidence, style);
+    ui.out(...diagram, '', ...resultLines(result, style), ...evidence);
+  } else {
+    const legend = await legendOf(lab);
+    ui.out(...failureLines(lab.slug, result, { ...style, replayArguments: flags }, { legend }));
+  }
+  ui.out(...detailLines('As a page', displayPath(file), style));
 }
 
-async function showSolution(ui: Ui, lab: Lab): Promise<boolean> {
-  const report = await gradeAndPrint(ui, lab, {
-    submission: requireSolution(lab.slug),
-    seeds: TEST_SEEDS,
-  });
-  for (const result of scenariosIn(report)) {
-    if (result.verdict !== 'passed') ui.out('', ...failureLines(lab.slug, result, ui.style));
-  }
-  ui.out('', ...summaryLines(report, ui.style));
-  return report.verdict === 'passed' && report.earned === report.points;
+function showMended(ui: Ui, { result, run, brokenRun }: Stage & { brokenRun: Replay }): void {
+  // The scenario goes on with other cases, so the diagram ends when the call of the broken run does.
+  const { virtualMs } = brokenRun.result;
+  const end = run.trace.findIndex(({ kind, atMs }) => kind === 'return' && atMs >= virtualMs);
+  const diagram = diagramOf({ ...run, trace: run.trace.slice(0, end + 1) });
+  const heading = ui.style.colours.bold('The same faults, with the reference solution');
+  ui.out(
+    '',
+    heading,
+    ...(diagram.length > 0 ? ['', ...diagram, ''] : []),
+    ...resultLines(result, ui.style),
+  );
+}
+
+function diagramOf({ trace }: Replay): string[] {
+  const events = trace.filter(({ kind }) => !['boot', 'note', 'fault'].includes(kind));
+  const nodes = [...new Set(events.flatMap(({ node }) => node ?? []))];
+  const lines = laneLines(events, nodes);
+  return nodes.length > 0 && lines.length <= DRAWN_EVENTS_MAX ? lines : [];
 }

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { problemReport } from '../../grader/grading/assemble.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
+import { legendOf } from '../../grader/lab/load.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import type { Isolation } from '../../grader/os/isolation.ts';
 import { givenFile } from '../../grader/os/paths.ts';
@@ -89,7 +90,7 @@ export const command = defineCommand({
     for (const submission of submissions) {
       if (!silent && submissions.length > 1) ui.out(...headingOf(submission, reports.length > 0));
       const report = await gradeOne(ui, submission, { options, seeds, detail, isolation, silent });
-      if (!silent) showOutcome(ui, report);
+      if (!silent) showOutcome(ui, report, { legend: await legendOf(submission.lab) });
       reports.push(report);
     }
     if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(1));

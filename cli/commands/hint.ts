@@ -22,7 +22,7 @@ export const command = defineCommand({
     const [slug, id, stage] = isScenario(args[0]) ? [undefined, ...args] : args;
     const root = findWorkspace();
     const lab = await labOrLast(root, slug).load();
-    showHint(ui, root, lab, { scenario: id, stage });
+    await showHint(ui, root, lab, { scenario: id, stage });
     return 0;
   },
 });

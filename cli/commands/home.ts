@@ -1,31 +1,38 @@
-/** `lab` without arguments: shows the syllabus, and lets the user start a lab or see its status. */
+/** `lab` without arguments: where you are, what comes next, and the tracks. */
+import { existsSync } from 'node:fs';
+import { course } from '../../grader/lab/catalog.ts';
+import { pointsOf } from '../../grader/lab/lab.ts';
+import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
-import {
-  formatProgress,
-  SLUG_COLUMNS,
-  syllabusLines,
-  syllabusRows,
-} from '../workspace/syllabus.ts';
-import { findWorkspace } from '../workspace/workspace.ts';
-import { command as start } from './start.ts';
-import { command as status } from './status.ts';
+import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
+import { pointsEarned, readState } from '../workspace/state.ts';
+import { trackOverviewLines } from '../workspace/track-lines.ts';
+import { findWorkspace, workFolder } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   async run(ui) {
-    const rows = await syllabusRows(findWorkspace());
-    if (!ui.interactive) {
-      ui.out(...syllabusLines(rows, ui), '', `${ui.command} start <lab>   ${ui.command} --help`);
-      return 0;
-    }
-    const { default: enquirer } = await import('enquirer');
-    const choices = rows.map((row) => ({
-      name: row.slug,
-      message: `${row.slug.padEnd(SLUG_COLUMNS)}${row.title}  (${formatProgress(row)})`,
-    }));
-    const question = { type: 'select', name: 'lab', message: 'Which lab?', choices };
-    const answer = await enquirer.prompt<{ lab: string }>(question).catch(() => undefined);
-    const row = rows.find((r) => r.slug === answer?.lab);
-    if (row === undefined) return 0;
-    return row.started ? status.run(ui, { lab: row.slug }) : start.run(ui, { lab: row.slug });
+    const root = findWorkspace();
+    const state = readState(root);
+    const started = course.filter(({ slug }) => existsSync(workFolder(root, slug)));
+    const lab = await (started.find(({ slug }) => slug === state.last) ?? started.at(-1))?.load();
+    const place =
+      lab === undefined
+        ? 'You have not started a lab yet.'
+        : `You are at ${lab.slug}, with ${pointsEarned(state.labs[lab.slug])}/${pointsOf(lab)} points: ${lab.title}`;
+    const trackLines = await trackOverviewLines(state, ui);
+    const option = (args: string, what: string) => `  ${`${ui.command} ${args}`.padEnd(24)}${what}`;
+    ui.out(
+      ui.style.colours.bold('Faultlab: build distributed systems, and watch them break'),
+      '',
+      ...wrap(place, 80),
+      ...nextStepLines(await nextStepAfter(root, lab), ui),
+      '',
+      ...(trackLines.length > 0
+        ? ['Tracks', ...trackLines, '', option('track <name>', 'follow a track')]
+        : []),
+      option('list', `all ${course.length} labs, with your progress`),
+      option('--help', 'all commands'),
+    );
+    return 0;
   },
 });

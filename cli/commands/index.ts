@@ -6,6 +6,8 @@ import type { AnyCommand } from '../command.ts';
 
 export const commands = {
   home: () => import('./home.ts'),
+  init: () => import('./init.ts'),
+  track: () => import('./track.ts'),
   list: () => import('./list.ts'),
   start: () => import('./start.ts'),
   test: () => import('./test.ts'),

@@ -1,20 +1,23 @@
-/** `lab replay <lab> <scenario> --seed S`: repeats one run and prints its events. */
+/** `lab replay [lab] [scenario]`: repeats one run and prints its events. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
+import { legendOf } from '../../grader/lab/load.ts';
 import { nodeCountsOf } from '../../grader/lab/scenario.ts';
-import { problemLines } from '../../grader/report/terminal.ts';
+import { detailLines, problemLines } from '../../grader/report/terminal.ts';
+import { explainNotation } from '../../grader/results/legend.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
 import {
   type ChosenRun,
   chooseRun,
+  labAndScenario,
   RUN_OPTIONS,
   type RunChoice,
   replayChosen,
 } from '../runs/choose-run.ts';
 import { laneLines } from '../runs/lanes.ts';
 import { describeDifference, saveRecording } from '../runs/recording.ts';
-import { readSchedule } from '../runs/schedules.ts';
+import { readSchedule, savedSchedule } from '../runs/schedules.ts';
 import { stepThrough } from '../runs/steps.ts';
 import { filterEvents, outcomeLines, traceLines } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -28,8 +31,8 @@ const PASSES_NOW_MESSAGE = 'This schedule no longer breaks any rule.';
 export const command = defineCommand({
   summary: 'repeat one run, event by event',
   arguments: {
-    lab: { type: 'required', help: 'the lab, or the file of a shrunk run from .lab/failures' },
-    scenario: { type: 'optional' },
+    lab: { type: 'optional', help: 'the lab, or a file of .lab/failures (default: the last lab)' },
+    scenario: { type: 'optional', help: 'default: the one that failed last' },
   },
   options: {
     seed: RUN_OPTIONS.seed,
@@ -67,11 +70,14 @@ export const command = defineCommand({
     try {
       const replayed = await replayChosen(run);
       const { trace, result } = replayed;
+      const lines = options.text
+        ? laneLines(filterEvents(trace, options), replayed.nodes, options)
+        : traceLines(trace, options);
       if (options.step) await stepThrough(ui, filterEvents(trace, options));
-      else if (options.text)
-        ui.out(...laneLines(filterEvents(trace, options), replayed.nodes, options));
-      else ui.out(...traceLines(trace, options));
-      ui.out('', ...outcomeLines(replayed, ui));
+      else ui.out(...lines);
+      const outcome = outcomeLines(replayed, ui);
+      const notation = explainNotation(await legendOf(run.lab), [...lines, ...outcome]);
+      ui.out('', ...outcome, ...detailLines('Notation', notation, ui.style));
       if (run.shrunk && result.verdict === 'passed') ui.out(PASSES_NOW_MESSAGE);
       if (options.shrunk && run.shrunk === undefined)
         ui.out(result.verdict === 'passed' ? NO_FAILURE_MESSAGE : CANNOT_SHRINK_MESSAGE);
@@ -86,15 +92,20 @@ export const command = defineCommand({
   },
 });
 
-/** `lab replay raft C2 …`, or `lab replay .lab/failures/raft-C2.json`. */
-function runFromArgs(slug: string, id: string | undefined, options: RunChoice): Promise<ChosenRun> {
-  if (/\.json$/i.test(slug)) {
-    const schedule = readSchedule(slug);
+/** `lab replay raft C2`, `lab replay .lab/failures/raft-C2.json`, or just `lab replay`. */
+function runFromArgs(
+  first: string | undefined,
+  second: string | undefined,
+  options: RunChoice,
+): Promise<ChosenRun> {
+  if (first !== undefined && /\.json$/i.test(first)) {
+    const schedule = readSchedule(first);
     return chooseRun(schedule.lab, schedule.scenario, { ...options, schedule });
   }
-  if (id !== undefined) return chooseRun(slug, id, options);
-  const what = `lab replay ${slug} does not say which scenario`;
-  throw new UsageError({ what, todo: `add one, such as A1, or give a file from .lab/failures` });
+  const { slug, id } = labAndScenario(first, second);
+  // Without any argument, it is the run that `lab test` has just shown, which may be a shrunk one.
+  const isShrunk = first === undefined && savedSchedule(findWorkspace(), slug, id) !== undefined;
+  return chooseRun(slug, id, { shrunk: isShrunk && options.seed === undefined, ...options });
 }
 
 /** Prints where the trace differs from the last replay of this run, and saves it for the next. */

@@ -2,11 +2,15 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isOnServers, isSpecification, type Lab } from '../../grader/lab/lab.ts';
+import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
+import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { installedIn } from '../../grader/os/root.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
+import type { Ui } from '../terminal/ui.ts';
 import { writeLaunchFile, writeTypeSettings } from '../workspace/editor.ts';
+import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
 import { labFolder, ROOT } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { changeState, labState } from '../workspace/state.ts';
@@ -32,14 +36,34 @@ function labelled(label: string, text: string): string[] {
   return [`  ${label}`.padEnd(LABEL_COLUMNS) + first, ...rest.map((line) => margin + line)];
 }
 
+function startScenarios(ui: Ui, root: string, lab: Lab): number {
+  const isNew = writeExampleScenarios(root, lab);
+  startLab(root, lab);
+  const file = displayPath(join(workFolder(root, lab.slug), OWN_SCENARIOS_FILE));
+  ui.out(
+    ui.style.colours.bold(lab.title),
+    isNew ? `  new      ${file}` : `  kept     ${file} (yours)`,
+    `  api      ${displayPath(join(ROOT, 'grader', 'cluster', 'interface.ts'))} (all faults)`,
+    `  then     ${ui.command} test ${lab.slug} M`,
+  );
+  return 0;
+}
+
 export const command = defineCommand({
   summary: 'begin a lab in work/<lab>/; never overwrites',
   arguments: { lab: { type: 'required' } },
-  async run(ui, { lab: slug }) {
+  options: {
+    scenarios: {
+      type: 'flag',
+      help: `also write ${OWN_SCENARIOS_FILE}, for scenarios of your own`,
+    },
+  },
+  async run(ui, { lab: slug, scenarios }) {
     const lab = await findLab(slug).load();
     const root = findWorkspace();
+    if (scenarios) return startScenarios(ui, root, lab);
     const { created, existing } = startLab(root, lab);
-    const hasLaunchFile = writeLaunchFile(root);
+    writeLaunchFile(root);
     writeTypeSettings(root, ['work']);
     changeState(root, (state) => {
       state.last = slug;
@@ -50,7 +74,6 @@ export const command = defineCommand({
     if (created.length > 0) ui.out(...labelled('new', created.join(', ')));
     const keptNote = '(yours; nothing was overwritten)';
     if (existing.length > 0) ui.out(...labelled('kept', `${existing.join(', ')} ${keptNote}`));
-    if (hasLaunchFile) ui.out('  debugger .vscode/launch.json');
     if (installedIn(ROOT) === root && relative(root, process.cwd()).startsWith('..')) {
       const warning = `your work is in ${root}, where an earlier version put it, and npm may remove it: `;
       ui.out(
@@ -66,10 +89,14 @@ export const command = defineCommand({
       );
     }
     const [first = lab.entry, ...others] = new Set(todosIn(folder, lab).map(({ file }) => file));
+    const notBegun = prerequisitesOf(lab).filter(
+      (other) => !lab.uses?.includes(other) && !existsSync(workFolder(root, other)),
+    );
+    if (notBegun.length > 0) ui.out(...labelled('after', `${notBegun.join(', ')} (recommended)`));
     ui.out(
+      `  read     ${displayPath(join(labFolder(slug), 'README.md'))}`,
       `  edit     ${displayPath(join(folder, first))}`,
       ...(others.length > 0 ? labelled('', `and ${others.join(', ')}`) : []),
-      `  read     ${displayPath(join(labFolder(slug), 'README.md'))}`,
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );

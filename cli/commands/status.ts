@@ -1,7 +1,6 @@
 /** `lab status [lab]`: the best points by part, the remaining TODOs, and the state of a cluster. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { course } from '../../grader/lab/catalog.ts';
 import {
   isOnServers,
   isSimulated,
@@ -9,10 +8,10 @@ import {
   pointsOf,
   pointsOfPart,
 } from '../../grader/lab/lab.ts';
-import { hasQuestions } from '../../grader/questions/sheet.ts';
 import { isSystemName } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
 import { labOrLast } from '../workspace/select.ts';
 import { pointsEarned, readState } from '../workspace/state.ts';
 import { markdownTable } from '../workspace/syllabus.ts';
@@ -42,7 +41,7 @@ export const command = defineCommand({
           .find((candidate) => candidate.lab === lab.slug)
       : undefined;
     if (cluster === undefined) {
-      showProgress(ui, root, lab);
+      await showProgress(ui, root, lab);
       return 0;
     }
     ui.out(ui.style.colours.bold(`${cluster.scenario} is up, variant ${cluster.seed}`));
@@ -50,13 +49,13 @@ export const command = defineCommand({
     // The work folder may not exist, because a manual repair needs no `lab start`.
     if (existsSync(join(workFolder(root, lab.slug), lab.entry))) {
       ui.out('');
-      showProgress(ui, root, lab);
+      await showProgress(ui, root, lab);
     }
     return exitCode;
   },
 });
 
-function showProgress(ui: Ui, root: string, lab: Lab): void {
+async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
   const folder = startedFolder(root, lab);
   const state = readState(root).labs[lab.slug];
   ui.out(ui.style.colours.bold(lab.title), '');
@@ -91,7 +90,7 @@ function showProgress(ui: Ui, root: string, lab: Lab): void {
       : ['', `test ${lab.slug} ${last.scenario}`];
     ui.out('', `Last failure: ${last.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
   }
-  ui.out('', `Next: ${ui.command} ${nextStep(lab, root)}`);
+  ui.out('', ...nextStepLines(await nextStepAfter(root, lab), ui));
 }
 
 async function showCluster(
@@ -108,22 +107,4 @@ async function showCluster(
     ui.out(...(status ? formatStatus(status) : [`${cluster.lab} is down`]));
   }
   return 0;
-}
-
-/** The command to suggest: pass the lab, then explain it, then start the next new lab. */
-function nextStep(lab: Lab, root: string): string {
-  const { labs } = readState(root);
-  const { best, explain } = labs[lab.slug] ?? {};
-  const unfinishedParts = lab.parts.filter(
-    (part) => (best?.parts[part.id] ?? 0) < pointsOfPart(part),
-  );
-  if (unfinishedParts.some(({ scenarios }) => scenarios.length > 0)) return `test ${lab.slug}`;
-  const hasAnsweredAll =
-    explain !== undefined && explain.asked > 0 && explain.right === explain.asked;
-  // Points for answers are awarded only when the whole lab is tested, so `lab test` comes last.
-  if (unfinishedParts.length > 0) return `${hasAnsweredAll ? 'test' : 'explain'} ${lab.slug}`;
-  if (hasQuestions(lab) && !hasAnsweredAll) return `explain ${lab.slug}`;
-  const index = course.findIndex(({ slug }) => slug === lab.slug);
-  const next = course.slice(index + 1).find(({ slug }) => labs[slug] === undefined);
-  return next === undefined ? 'list' : `start ${next.slug}`;
 }

@@ -1,28 +1,24 @@
 /** `lab test [lab]`: grades `work/<lab>/` with the public seeds. */
 import { join } from 'node:path';
-import { type Lab, pointsOfPart } from '../../grader/lab/lab.ts';
-import { hasQuestions } from '../../grader/questions/sheet.ts';
+import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import { defineCommand } from '../command.ts';
-import { FAILURES_SHOWN, gradeAndPrint, showOutcome } from '../grading/print.ts';
-import { resultWithin, showTypeErrors, typecheck } from '../grading/typecheck.ts';
+import { runTest } from '../grading/test-run.ts';
+import type { ScenarioActions } from '../grading/watch.ts';
 import { JOBS, JSON_REPORT, SEEDS, WITH_REFERENCE } from '../options.ts';
-import { updateSavedSchedules } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { renewTypeSettings } from '../workspace/editor.ts';
-import { labFolder } from '../workspace/root.ts';
+import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
+import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import {
-  countsAsScore,
   labOrLast,
   rememberedReferences,
   selectScenarios,
   selectSeeds,
 } from '../workspace/select.ts';
-import { changeState, readState, recordReport } from '../workspace/state.ts';
+import { readState } from '../workspace/state.ts';
 import { displayPath, findWorkspace, startedFolder } from '../workspace/workspace.ts';
-
-const TYPE_CHECK_WAIT_MS = 1500;
 
 export const command = defineCommand({
   summary: 'grade your work; without a lab, the one you worked on last',
@@ -35,7 +31,8 @@ export const command = defineCommand({
     scenario: { type: 'text', value: 'ids', help: 'only these: A1,B or the beginning of a title' },
     seeds: SEEDS,
     seed: { type: 'count', value: 'seed', min: 0, help: 'only this seed' },
-    watch: { type: 'flag', help: 'test again on every save, the failing scenario first' },
+    watch: { type: 'flag', help: 'test the failing scenario again on every save' },
+    verbose: { type: 'flag', help: 'print a line for each scenario, and up to three failures' },
     withReference: WITH_REFERENCE,
     inspect: { type: 'flag', help: 'run one seed in a debugger (default: what failed last)' },
     json: JSON_REPORT,
@@ -51,8 +48,9 @@ export const command = defineCommand({
     const root = findWorkspace();
     // `lab test B4 C` means the lab that was worked on last.
     const isScenario = slug !== undefined && /^[a-z]\d*$/i.test(slug);
-    const lab = await labOrLast(root, isScenario ? undefined : slug).load();
-    const submission = startedFolder(root, lab);
+    const courseLab = await labOrLast(root, isScenario ? undefined : slug).load();
+    const submission = startedFolder(root, courseLab);
+    const { lab, ownScenarios } = await addOwnScenarios(root, courseLab);
     renewTypeSettings(root);
     const wanted = [isScenario && slug, ...which, options.scenario].filter(Boolean).join(',');
     const only = selectScenarios(lab, { ...options, ...(wanted ? { scenario: wanted } : {}) });
@@ -73,6 +71,7 @@ export const command = defineCommand({
       submission,
       seeds,
       uses,
+      ownScenarios,
       only,
       recordsIn: displayPath(join(root, '.lab', 'servers')),
       jobs,
@@ -86,53 +85,38 @@ export const command = defineCommand({
       return inspect(
         ui,
         lab,
-        { submission, uses },
+        { submission, uses, ownScenarios },
         { scenario: only?.[0], seed: options.seed, last },
       );
     }
+    const output = options.json ? 'json' : options.verbose ? 'verbose' : 'short';
     if (options.watch) {
       const { watch } = await import('../grading/watch.ts');
-      return watch(ui, root, lab, request);
+      return watch(ui, { root, lab: courseLab, options: request, output }, watchActions(ui, lab));
     }
 
-    const controller = new AbortController();
-    const types = options.json ? undefined : typecheck(submission, controller.signal, lab.given);
-    const report = await gradeAndPrint(ui, lab, request, { silent: options.json ?? false });
-    changeState(root, (state) => recordReport(state, report, countsAsScore(lab, seeds)));
-    updateSavedSchedules(root, report, seeds);
-    if (options.json) {
-      ui.out(JSON.stringify(report, null, 2));
-      return exitCodeOf(report);
-    }
-    const errors = types && (await resultWithin(types, TYPE_CHECK_WAIT_MS));
-    controller.abort();
-    showTypeErrors(ui, report, errors ?? [], displayPath(submission));
-    showOutcome(ui, report, only?.length === 1 ? undefined : FAILURES_SHOWN);
+    const report = await runTest(ui, { root, lab, options: request, output });
+    if (output === 'json') return exitCodeOf(report);
     const failed = report.parts.flatMap((p) => p.scenarios).find((s) => s.verdict === 'failed');
-    if (failed) ui.out('', `Next: ${ui.command} hint ${lab.slug} ${failed.id}`);
-    else if (report.verdict === 'passed') ui.out('', ...nextStepLines(ui, root, lab));
+    // A student's own scenarios have no points, and no hints.
+    if (failed?.points) ui.out('', `Stuck? ${ui.command} hint ${lab.slug} ${failed.id}`);
+    else if (report.verdict === 'passed')
+      ui.out('', ...nextStepLines(await nextStepAfter(root, courseLab), ui));
     return exitCodeOf(report);
   },
 });
 
-/** Suggests the next step after all tested scenarios have passed. */
-function nextStepLines(ui: Ui, root: string, lab: Lab): string[] {
-  const earned = readState(root).labs[lab.slug]?.best.parts ?? {};
-  const nextPart = lab.parts.find((part) => (earned[part.id] ?? 0) < pointsOfPart(part));
-  if (nextPart === undefined) {
-    return hasQuestions(lab)
-      ? [
-          `Next: ${ui.command} explain ${lab.slug}`,
-          '      all parts are done; it asks what happened in your own runs',
-        ]
-      : [`Next: ${ui.command} list`, '      all parts are done; it shows what else there is'];
-  }
-  if (nextPart.scenarios.length === 0) return [`Next: ${ui.command} explain ${lab.slug}`];
-  const handout = displayPath(join(labFolder(lab.slug), 'README.md'));
-  return [
-    `Next: part ${nextPart.id}, ${nextPart.title}, in ${handout}`,
-    `      ${ui.command} test ${lab.slug} ${nextPart.id}`,
-  ];
+/** The commands that the keys of watch mode run on the failing scenario. */
+function watchActions(ui: Ui, lab: Lab): ScenarioActions {
+  const runOf = (scenario: string) => ({ lab: lab.slug, scenario });
+  const hint = async (id: string) => (await import('./hint.ts')).command.run(ui, runOf(id));
+  if (!isSimulated(lab)) return { hint };
+  return {
+    hint,
+    replay: async (id) =>
+      (await import('./replay.ts')).command.run(ui, { ...runOf(id), shrunk: true }),
+    view: async (id) => (await import('./view.ts')).command.run(ui, { ...runOf(id), open: true }),
+  };
 }
 
 /**

@@ -1,16 +1,19 @@
-/** `lab view <lab> <scenario>`: renders one run as an HTML page, and opens it in the browser. */
+/** `lab view [lab] [scenario]`: renders one run as an HTML page, and opens it in the browser. */
 import { resolve } from 'node:path';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
-import { chooseRun, RUN_OPTIONS, replayChosen } from '../runs/choose-run.ts';
+import { chooseRun, labAndScenario, RUN_OPTIONS, replayChosen } from '../runs/choose-run.ts';
 import { pageFile, writePage } from '../runs/page.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'show one run as a page, with every message and the broken rule',
-  arguments: { lab: { type: 'required' }, scenario: { type: 'required' } },
+  arguments: {
+    lab: { type: 'optional', help: 'default: the lab that you worked on last' },
+    scenario: { type: 'optional', help: 'default: the one that failed last' },
+  },
   options: {
     seed: RUN_OPTIONS.seed,
     whole: { type: 'flag', help: 'the whole run, not the smallest plan that still fails' },
@@ -19,7 +22,8 @@ export const command = defineCommand({
     out: { type: 'text', value: 'file', help: 'where to write the page (default: .lab/view/)' },
     open: { type: 'on', help: 'do not open a browser' },
   },
-  async run(ui, { lab: slug, scenario: id, ...options }) {
+  async run(ui, { lab: first, scenario: second, ...options }) {
+    const { slug, id } = labAndScenario(first, second);
     const run = await chooseRun(slug, id, { ...options, shrunk: options.whole !== true });
     const { lab, scenario, shrunk } = run;
     const { seed } = run.options;

@@ -17,7 +17,7 @@ const PORT = 9229;
 export async function inspect(
   ui: Ui,
   lab: Lab,
-  { submission, uses }: Pick<ReplayOptions, 'submission' | 'uses'>,
+  work: Pick<ReplayOptions, 'submission' | 'uses' | 'ownScenarios'>,
   wanted: {
     readonly scenario: string | undefined;
     readonly seed: number | undefined;
@@ -36,7 +36,7 @@ export async function inspect(
   // The inspector is already open if VS Code started this process.
   if (inspector.url() === undefined) inspector.open(PORT, '127.0.0.1', true);
   try {
-    const request = { submission, uses, scenario, seed };
+    const request = { ...work, scenario, seed };
     const { result } = await replay({ lab: lab.slug, ...request, debugging: true });
     const evidence = result.finding ? `: ${result.finding.evidence}` : '';
     ui.out(`${scenario} seed ${seed} ${result.verdict}${evidence}`);

@@ -6,6 +6,7 @@ import { chartLines } from '../../grader/report/chart.ts';
 import { type Detail, resultWithDetail } from '../../grader/report/detail.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
 import {
+  type FailureContext,
   failureLines,
   partHeading,
   problemLines,
@@ -17,9 +18,6 @@ import { wrap } from '../../grader/results/text.ts';
 import type { SkippedFile } from '../../grader/submission/collect.ts';
 import { ProgressLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
-
-/** Only this many failures are shown in full, because later ones are often the same bug. */
-export const FAILURES_SHOWN = 3;
 
 export interface PrintOptions {
   /** Prints no results. */
@@ -75,7 +73,11 @@ export function leftOutLines(leftOut: readonly SkippedFile[], max = 3): string[]
 }
 
 /** Prints what follows the per-scenario lines: build problems or failures, and the points. */
-export function showOutcome(ui: Ui, report: Report, failuresMax = Number.POSITIVE_INFINITY): void {
+export function showOutcome(
+  ui: Ui,
+  report: Report,
+  { failuresMax = Number.POSITIVE_INFINITY, ...context }: FailureContext & { failuresMax?: number },
+): void {
   if (report.problems.length > 0) {
     ui.out(...problemLines(report.problems, ui.style));
     return;
@@ -87,7 +89,7 @@ export function showOutcome(ui: Ui, report: Report, failuresMax = Number.POSITIV
     notPassed.find((other) => ruleOf(other) === ruleOf(result)) === result;
   const printsAll = failuresMax === Number.POSITIVE_INFINITY;
   const printed = notPassed.filter((result) => printsAll || isFirst(result)).slice(0, failuresMax);
-  for (const result of printed) ui.out('', ...failureLines(report.lab, result, ui.style));
+  for (const result of printed) ui.out('', ...failureLines(report.lab, result, ui.style, context));
   const hidden = notPassed.filter((result) => !printed.includes(result)).map(({ id }) => id);
   if (hidden.length > 0) {
     const command = `${ui.command} test ${report.lab} ${hidden[0]}`;

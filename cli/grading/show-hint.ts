@@ -3,26 +3,32 @@
  * of the scenario.
  */
 import type { Lab } from '../../grader/lab/lab.ts';
+import { detailLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
+import { ENDLESS_LOOP } from '../../grader/runners/simulation/runaways.ts';
 import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { requireScenario } from '../workspace/select.ts';
+import { addOwnScenarios } from '../workspace/own-scenarios.ts';
+import { rememberedReferences, requireScenario } from '../workspace/select.ts';
 import { changeState, labState, readState } from '../workspace/state.ts';
+import { workFolder } from '../workspace/workspace.ts';
 import { hintAt, hintsOf, nextHint } from './hints.ts';
+import { describeStubs } from './stubs.ts';
 
 /** `stage` defaults to the next unread one, and `scenario` to the one that failed last. */
-export function showHint(
+export async function showHint(
   ui: Ui,
   root: string,
   lab: Lab,
   { scenario: id, stage }: { scenario?: string | undefined; stage?: string | undefined },
-): void {
+): Promise<void> {
   const last = readState(root).labs[lab.slug]?.lastFailure;
   if (id === undefined && last === undefined) {
     const what = `no scenario of ${lab.slug} failed in the last test, so it is not clear what the hint is for`;
     throw new UsageError({ what, todo: `lab test ${lab.slug}, or name a scenario` });
   }
-  const scenario = requireScenario(lab, id ?? last?.scenario ?? '');
+  const { lab: extended } = await addOwnScenarios(root, lab);
+  const scenario = requireScenario(extended, id ?? last?.scenario ?? '');
   const { hints: read = {}, failing = {} } = readState(root).labs[lab.slug] ?? {};
   const hints = hintsOf(lab.slug);
   const stages = hints.get(scenario.id)?.length ?? 0;
@@ -37,6 +43,10 @@ export function showHint(
     wanted === undefined
       ? nextHint(hints, { scenario: scenario.id, ruleId, read })
       : hintAt(hints, scenario.id, wanted);
+  const failure = failing[scenario.id];
+  // A stub is named first: until it is written, the hints are about the wrong place.
+  if (failure !== undefined)
+    ui.out(...(await stubLines(ui, root, lab, { ...failure, scenario: scenario.id })));
   if (hint === undefined) {
     ui.out(`${scenario.id} has no hints. Its question: ${scenario.lookAt}`);
     return;
@@ -53,6 +63,18 @@ export function showHint(
   ui.out(what, '', ...wrapMarkdown(text));
   const next = `${ui.command} hint ${lab.slug} ${scenario.id}`;
   ui.out('', isLast ? 'That was the last hint.' : `Next hint: ${next}`);
+}
+
+async function stubLines(
+  ui: Ui,
+  root: string,
+  lab: Lab,
+  { scenario, seed, ruleId }: { scenario: string; seed: number; ruleId?: string },
+): Promise<string[]> {
+  if (ruleId === ENDLESS_LOOP.ruleId) return [];
+  const work = { submission: workFolder(root, lab.slug), uses: rememberedReferences(root, lab) };
+  const stubs = await describeStubs(root, lab, { ...work, scenario, seed });
+  return stubs === undefined ? [] : [...detailLines('Not written', stubs, ui.style), ''];
 }
 
 /** Paragraphs are filled to 80 columns; code and lists stay as they are. */

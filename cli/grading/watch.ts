@@ -1,43 +1,32 @@
 /**
- * `lab test --watch`: reruns the failing scenario on each save, and runs the others only when a key
- * asks for them. It always restores the terminal when it ends.
+ * `lab test --watch`: reruns the failing scenario on each save. When that passes, it tests all and
+ * goes on to the next failure. It always restores the terminal when it ends.
  */
 import { emitKeypressEvents } from 'node:readline';
 import { watch as watchFiles } from 'chokidar';
-import type { GradeOptions } from '../../grader/grading/options.ts';
-import { replay } from '../../grader/grading/replay.ts';
-import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
-import type { Report, Verdict } from '../../grader/results/report.ts';
+import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { isSource } from '../../grader/submission/collect.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
-import { planFor, savedSchedule, updateSavedSchedules } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { countsAsScore } from '../workspace/select.ts';
-import {
-  changeState,
-  labState,
-  readState,
-  recordFailures,
-  recordReport,
-} from '../workspace/state.ts';
+import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
+import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { displayPath } from '../workspace/workspace.ts';
-import { FAILURES_SHOWN, gradeAndPrint, showOutcome } from './print.ts';
-import { showHint } from './show-hint.ts';
-import { resultWithin, showTypeErrors, typecheck } from './typecheck.ts';
-
-type WatchRequest = Pick<GradeOptions, 'submission' | 'uses' | 'seeds' | 'only' | 'jobs'>;
+import { replaySavedFailures } from './saved-failures.ts';
+import { failuresIn, runTest, type TestRequest } from './test-run.ts';
 
 /** Changes are debounced, because editors write a file in several steps. */
 const DEBOUNCE_MS = 40;
 
+/** What a key does with the failing scenario, by the word that the footer shows: `hint`. */
+export type ScenarioActions = Readonly<Record<string, (scenario: string) => Promise<unknown>>>;
+
+/** `request.lab` is the lab of the course: the student's scenarios are read anew for each run. */
 export async function watch(
   ui: Ui,
-  root: string,
-  lab: Lab,
-  request: WatchRequest,
+  request: TestRequest,
+  actions: ScenarioActions,
 ): Promise<number> {
-  const session = new WatchSession(ui, root, lab, request);
+  const session = new WatchSession(ui, request, actions);
   try {
     return await session.run();
   } finally {
@@ -47,26 +36,23 @@ export async function watch(
 
 class WatchSession {
   readonly #ui: Ui;
-  readonly #root: string;
-  readonly #lab: Lab;
-  readonly #request: WatchRequest;
+  readonly #request: TestRequest;
+  readonly #actions: ScenarioActions;
   readonly #watcher;
-  #focusedScenario: string | undefined;
+  /** The scenario that each save reruns. */
+  #focus: string | undefined;
+  /** The scenarios that did not pass when all were last tested. */
+  #failing: readonly string[] = [];
   #running: AbortController | undefined;
   #saveTimer: NodeJS.Timeout | undefined;
   #quit: (code: number) => void = () => {};
-  readonly #fail = (error: unknown): void => this.#reject(error);
   #reject: (error: unknown) => void = () => {};
 
-  constructor(ui: Ui, root: string, lab: Lab, request: WatchRequest) {
+  constructor(ui: Ui, request: TestRequest, actions: ScenarioActions) {
     this.#ui = ui;
-    this.#root = root;
-    this.#lab = lab;
     this.#request = request;
-    const last = readState(root).labs[lab.slug]?.lastFailure?.scenario;
-    const isWanted = last !== undefined && (request.only?.includes(last) ?? true);
-    this.#focusedScenario = isWanted ? last : undefined;
-    this.#watcher = watchFiles(request.submission, {
+    this.#actions = actions;
+    this.#watcher = watchFiles(request.options.submission, {
       ignoreInitial: true,
       ignored: (path) => path.includes('node_modules'),
     });
@@ -80,9 +66,9 @@ class WatchSession {
     this.#watcher.on('all', (event, path) => {
       if (!isSource(path) || event === 'addDir' || event === 'unlinkDir') return;
       clearTimeout(this.#saveTimer);
-      this.#saveTimer = setTimeout(() => this.#test(this.#focusedScenario), DEBOUNCE_MS);
+      this.#saveTimer = setTimeout(() => this.#test(this.#focus), DEBOUNCE_MS);
     });
-    this.#watcher.on('error', this.#fail);
+    this.#watcher.on('error', this.#reject);
     process.once('SIGINT', this.#onSignal);
     process.once('SIGTERM', this.#onSignal);
     if (this.#ui.interactive) {
@@ -112,118 +98,81 @@ class WatchSession {
   readonly #onSignal = (): void => this.#quit(0);
 
   readonly #onKey = (_: string | undefined, key: { name?: string; ctrl?: boolean }): void => {
+    const [focus, failing] = [this.#focus, this.#failing];
     if ((key.ctrl && key.name === 'c') || key.name === 'q') this.#quit(0);
     else if (key.name === 'a') this.#test(undefined);
-    else if (key.name === 'return' || key.name === 'enter') this.#test(this.#focusedScenario);
-    else if (key.name === 'h') this.#printHint();
+    else if (key.name === 'return' || key.name === 'enter') this.#test(focus);
+    else if (focus === undefined) return;
+    else if (key.name === 'n') this.#test(failing[failing.indexOf(focus) + 1] ?? failing[0]);
+    else if (this.#running === undefined) {
+      const action = Object.entries(this.#actions).find(([word]) => word[0] === key.name)?.[1];
+      if (action !== undefined) this.#start(() => action(focus));
+    }
   };
 
-  /** Tests one scenario, or all; a run still under way is out of date and is aborted. */
   #test(scenario: string | undefined): void {
+    this.#start(async (signal) => {
+      const hasPassed = scenario !== undefined && (await this.#grade(scenario, signal));
+      if (scenario === undefined || hasPassed) await this.#grade(undefined, signal);
+    });
+  }
+
+  /** Runs a task and prints the footer. A task still under way is out of date, and is aborted. */
+  #start(task: (signal: AbortSignal) => Promise<unknown>): void {
     this.#running?.abort();
     const controller = new AbortController();
     this.#running = controller;
-    this.#grade(scenario, controller.signal).catch((error) => {
-      if (!controller.signal.aborted) this.#fail(error);
-    });
+    this.#ui.out('');
+    task(controller.signal)
+      .catch((error) => {
+        // A mistake in my.scenarios.ts is mended by the next save.
+        if (error instanceof UsageError || error instanceof LabLoadError)
+          this.#ui.out(error.message);
+        else if (!controller.signal.aborted) throw error;
+      })
+      .then(() => {
+        if (controller.signal.aborted) return;
+        this.#running = undefined;
+        this.#printFooter();
+      })
+      .catch(this.#reject);
   }
 
-  async #grade(scenario: string | undefined, signal: AbortSignal): Promise<void> {
+  /** Tests one scenario or all, and returns whether they passed. */
+  async #grade(scenario: string | undefined, signal: AbortSignal): Promise<boolean> {
     const ui = this.#ui;
+    const { root } = this.#request;
+    const { lab, ownScenarios } = await addOwnScenarios(root, this.#request.lab);
     const time = new Date().toTimeString().slice(0, 8);
-    ui.out('', ui.style.colours.dim(`${time}  ${this.#lab.slug} ${scenario ?? 'all scenarios'}`));
-    const types = typecheck(this.#request.submission, signal, this.#lab.given);
-    // Failures that hunts have found are replayed here, because no scenario reproduces them.
-    const hunts = isSimulated(this.#lab) ? (this.#lab.hunts ?? []) : [];
-    for (const { id } of hunts) {
-      const verdict = await this.#replaySavedSchedule(id);
-      if (verdict !== 'passed') continue;
-      changeState(this.#root, (state) =>
-        recordFailures(labState(state, this.#lab.slug), [{ id, verdict }]),
-      );
-    }
-    await this.#replaySavedSchedule(scenario ?? this.#focusedScenario);
-    if (signal.aborted) return;
-    const only = scenario === undefined ? {} : { only: [scenario] };
-    const first =
-      scenario === undefined && this.#focusedScenario ? { first: [this.#focusedScenario] } : {};
-    const options = { ...this.#request, ...only, ...first, signal };
-    const report = await gradeAndPrint(ui, this.#lab, options);
-    const errors = await resultWithin(types, 500);
-    if (signal.aborted) return;
-    this.#running = undefined;
-    const isScored = countsAsScore(this.#lab, this.#request.seeds);
-    changeState(this.#root, (state) => recordReport(state, report, isScored));
-    updateSavedSchedules(this.#root, report, this.#request.seeds);
-    showTypeErrors(ui, report, errors ?? [], displayPath(this.#request.submission));
-    if (report.problems.length > 0 || report.verdict !== 'passed' || scenario === undefined) {
-      showOutcome(ui, report, FAILURES_SHOWN);
-    }
-    this.#moveFocus(report, scenario);
-    this.#printFooter(scenario !== undefined && report.verdict === 'passed');
+    ui.out(ui.style.colours.dim(`${time}  ${lab.slug} ${scenario ?? 'all scenarios'}`));
+    const chosen = scenario === undefined ? {} : { only: [scenario] };
+    const options = { ...this.#request.options, ...chosen, ownScenarios, signal };
+    const request = { ...this.#request, lab, options };
+    await replaySavedFailures(ui, request, scenario);
+    signal.throwIfAborted();
+    const report = await runTest(ui, request);
+    if (report.problems.length > 0) return false;
+    if (scenario === undefined) this.#failing = failuresIn(report).map(({ id }) => id);
+    this.#focus = scenario ?? this.#failing[0];
+    if (report.verdict !== 'passed') return false;
+    ui.out('');
+    if (scenario === undefined)
+      ui.out(...nextStepLines(await nextStepAfter(root, this.#request.lab), ui));
+    return true;
   }
 
-  /**
-   * Replays the shrunk run of the last failure, which gives a verdict long before all seeds have
-   * run.
-   */
-  async #replaySavedSchedule(scenario: string | undefined): Promise<Verdict | undefined> {
-    const saved = scenario && savedSchedule(this.#root, this.#lab.slug, scenario);
-    if (!saved) return undefined;
-    const { submission, uses } = this.#request;
-    const { seed } = saved;
-    const plan = planFor(saved, this.#lab);
-    const options = { lab: this.#lab.slug, submission, scenario, seed, plan };
-    const { result } = await replay({ ...options, ...(uses ? { uses } : {}) }).catch((error) => {
-      // Build problems are ignored here, because the grading that follows reports them.
-      if (error instanceof SubmissionProblems) return { result: undefined };
-      throw error;
-    });
-    if (result === undefined) return undefined;
-    const isSame = result.finding?.ruleId === saved.ruleId;
-    const outcome =
-      result.verdict === 'passed'
-        ? 'passes now'
-        : isSame
-          ? 'breaks the same rule'
-          : `now: ${result.finding?.rule ?? result.undecided}`;
-    this.#ui.out(`the shrunk run of ${scenario}, seed ${seed}: ${outcome}`);
-    return result.verdict;
-  }
-
-  /** A scenario that passes stays in focus until the student asks for all. */
-  #moveFocus(report: Report, scenario: string | undefined): void {
-    if (scenario !== undefined || report.problems.length > 0) return;
-    const firstNotPassed = report.parts
-      .flatMap((p) => p.scenarios)
-      .find((s) => s.verdict !== 'passed');
-    this.#focusedScenario = firstNotPassed?.id;
-  }
-
-  #printFooter(passesNow: boolean): void {
-    const ui = this.#ui;
-    const what = this.#focusedScenario ?? 'all';
-    if (passesNow)
-      ui.out('', ui.style.colours.green(`${what} passes now. Press a to test all scenarios.`));
-    const keys = [
-      `enter ${what} again`,
-      this.#focusedScenario ? 'a all' : '',
-      this.#focusedScenario ? 'h hint' : '',
-      'q quit',
+  #printFooter(): void {
+    const onFailure = [
+      ...Object.keys(this.#actions),
+      ...(this.#failing.length > 1 ? ['next'] : []),
+      'all',
     ];
-    const line = ui.interactive ? keys.filter(Boolean).join(' · ') : 'Ctrl-C quits';
-    ui.out('', `watching ${displayPath(this.#request.submission)}   ${line}`);
-  }
-
-  #printHint(): void {
-    const scenario = this.#focusedScenario;
-    if (scenario === undefined || this.#running) return;
-    try {
-      showHint(this.#ui, this.#root, this.#lab, { scenario });
-      this.#printFooter(false);
-    } catch (error) {
-      if (error instanceof UsageError) this.#ui.out(error.message);
-      else this.#fail(error);
-    }
+    const words = [...(this.#focus === undefined ? [] : onFailure), 'quit'];
+    const keys = ['enter again', ...words.map((word) => `${word[0]} ${word}`)].join(' · ');
+    const folder = displayPath(this.#request.options.submission);
+    this.#ui.out(
+      '',
+      this.#ui.interactive ? `watching   ${keys}` : `watching ${folder}   Ctrl-C quits`,
+    );
   }
 }

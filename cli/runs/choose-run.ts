@@ -16,9 +16,11 @@ import type { Step } from '../../grader/results/report.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
   findLab,
+  labOrLast,
   referencesOf,
   rememberedReferences,
   requireScenario,
@@ -65,17 +67,18 @@ export interface ChosenRun {
 /** @throws {UsageError} for a lab, scenario or mutant that does not exist */
 export async function chooseRun(slug: string, id: string, choice: RunChoice): Promise<ChosenRun> {
   const entry = findLab(slug);
-  const anyLab = await entry.load();
+  const root = findWorkspace();
+  const { lab: anyLab, ownScenarios } = await addOwnScenarios(root, await entry.load());
   const { id: scenarioId } = requireScenario(anyLab, id);
   const lab = requireSimulation(anyLab, () => notReplayableError(anyLab, scenarioId, choice.seed));
   const scenario = findSimulatedScenario(lab, scenarioId) as Scenario;
   const mutant = choice.mutant === undefined ? undefined : await mutantOf(entry, choice.mutant);
   const isReference = mutant !== undefined || choice.solution === true;
-  const root = findWorkspace();
   const options: RunOptions = {
     lab: slug,
     submission: isReference ? requireSolution(slug) : startedFolder(root, lab),
     uses: isReference ? referencesOf(lab) : rememberedReferences(root, lab),
+    ownScenarios,
     scenario: scenario.id,
     seed: choice.schedule?.seed ?? choice.seed ?? lastSeed(root, slug, scenario.id),
     ...(mutant === undefined ? {} : { edits: mutant.edit }),
@@ -99,6 +102,20 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
         ? await shrink(options)
         : undefined;
   return { lab, scenario, options, command, shrunk };
+}
+
+/**
+ * Completes the words after `lab replay` or `lab view`. The lab defaults to the one that was worked
+ * on last, and the scenario to the one that failed last.
+ */
+export function labAndScenario(first?: string, second?: string): { slug: string; id: string } {
+  const isScenario = second === undefined && /^[a-z]\d+$/i.test(first ?? '');
+  const root = findWorkspace();
+  const { slug } = labOrLast(root, isScenario ? undefined : first);
+  const id = (isScenario ? first : second) ?? readState(root).labs[slug]?.lastFailure?.scenario;
+  if (id !== undefined) return { slug, id };
+  const what = `no scenario of ${slug} failed in the last test, so it is not clear which run you mean`;
+  throw new UsageError({ what, todo: `add a scenario, such as A1, or run: lab test ${slug}` });
 }
 
 /** @throws {SubmissionProblems} when it does not build */

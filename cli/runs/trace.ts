@@ -1,7 +1,8 @@
 /** Formats a replayed run as text: its events and its verdict. */
 import type { Replay, TraceLine } from '../../grader/grading/replay.ts';
+import { detailLines } from '../../grader/report/terminal.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
-import { formatBareSeconds, seconds, wrap } from '../../grader/results/text.ts';
+import { formatBareSeconds, seconds } from '../../grader/results/text.ts';
 import { formatEventInFull, formatMessage } from '../../grader/trace/format.ts';
 import type { Ui } from '../terminal/ui.ts';
 
@@ -128,17 +129,15 @@ export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): st
 
 export function outcomeLines({ result, trace }: Replay, ui: Ui): string[] {
   const { finding, undecided, virtualMs, traceHash, verdict } = result;
-  const lines = [`${verdict} at ${seconds(virtualMs)}, ${trace.length} events`];
-  const add = (label: string, text: string | undefined) => {
-    if (text === undefined) return;
-    const [first = '', ...rest] = wrap(text, 65);
-    lines.push(`  ${ui.style.colours.dim(label.padEnd(13))}${first}`);
-    lines.push(...rest.map((line) => ' '.repeat(15) + line));
+  const details = {
+    'Broken rule': finding?.rule,
+    Evidence: finding?.evidence,
+    'Look at': finding?.lookAt,
+    Undecided: undecided,
+    'Trace hash': traceHash,
   };
-  add('Broken rule', finding?.rule);
-  add('Evidence', finding?.evidence);
-  add('Look at', finding?.lookAt);
-  add('Undecided', undecided);
-  add('Trace hash', traceHash);
-  return lines;
+  return [
+    `${verdict} at ${seconds(virtualMs)}, ${trace.length} events`,
+    ...Object.entries(details).flatMap(([label, text]) => detailLines(label, text, ui.style)),
+  ];
 }

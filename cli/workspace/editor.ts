@@ -32,26 +32,44 @@ export function typeSettings(): { extends: string; compilerOptions: Record<strin
   };
 }
 
+/** What a tsconfig.json extends if the course is neither around it nor installed beside it. */
+const MACHINE_SETTINGS = '../.lab/tsconfig.json';
+
+const extending = (base: string) => ({ extends: base, include: ['.'], exclude: [] });
+
 /**
- * Gives each of these folders a tsconfig.json. Machine-specific paths go into `.lab/`, and are
- * rewritten each time.
+ * Gives each of these folders a tsconfig.json. Paths that hold only on this machine go into `.lab/`,
+ * and are rewritten each time.
  */
 export function writeTypeSettings(root: string, folders: readonly string[]): void {
   const isCheckout = isPackage(root) && existsSync(join(root, 'tsconfig.json'));
   if (!isCheckout) writeJson(join(root, '.lab', 'tsconfig.json'), typeSettings());
   for (const folder of folders) {
     const file = join(root, folder, 'tsconfig.json');
-    if (existsSync(file)) continue;
-    const base = isCheckout ? '../tsconfig.json' : '../.lab/tsconfig.json';
-    writeJson(file, { extends: base, include: ['.'], exclude: [] });
+    if (installedIn(ROOT) === root) writePortableTypeSettings(root, folder);
+    else if (!existsSync(file))
+      writeJson(file, extending(isCheckout ? '../tsconfig.json' : MACHINE_SETTINGS));
   }
 }
 
-/** Renews the paths in `.lab/`, which an upgrade or a move of the workspace outdates. */
+/**
+ * Writes a tsconfig.json that needs only the workspace's `node_modules`, and so survives a clone. It
+ * replaces one that extends `.lab/`, unless the student has edited that. Returns whether it wrote.
+ */
+export function writePortableTypeSettings(root: string, folder: string): boolean {
+  const file = join(root, folder, 'tsconfig.json');
+  if (existsSync(file) && textOf(file) !== json(extending(MACHINE_SETTINGS))) return false;
+  const compilerOptions = { module: 'esnext', moduleResolution: 'bundler', customConditions: [] };
+  writeJson(file, { ...extending('../node_modules/faultlab/tsconfig.json'), compilerOptions });
+  return true;
+}
+
+/** Renews the paths in `.lab/`, which an upgrade or a move outdates, and a clone may lack. */
 export function renewTypeSettings(root: string): void {
   const file = join(root, '.lab', 'tsconfig.json');
-  const text = textOf(file);
-  if (text !== undefined && text !== json(typeSettings())) writeJson(file, typeSettings());
+  const isNeeded =
+    existsSync(file) || textOf(join(root, 'work', 'tsconfig.json'))?.includes(MACHINE_SETTINGS);
+  if (isNeeded && textOf(file) !== json(typeSettings())) writeJson(file, typeSettings());
 }
 
 /** Writes a debug configuration for VS Code unless there is one. Returns whether it did. */

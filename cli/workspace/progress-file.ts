@@ -47,6 +47,7 @@ export function mergeProgress(state: State, other: State): void {
     state.labs[slug] = own === undefined ? theirs : mergeLabState(own, theirs);
   }
   if (state.last === undefined && other.last !== undefined) state.last = other.last;
+  if (state.track === undefined && other.track !== undefined) state.track = other.track;
 }
 
 function mergeLabState(own: LabState, theirs: LabState): LabState {

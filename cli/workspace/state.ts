@@ -31,6 +31,8 @@ export interface State {
   version: 1;
   /** The lab that was started or tested last. */
   last?: string;
+  /** The name of the track that the student follows. */
+  track?: string;
   labs: Record<string, LabState>;
 }
 
@@ -75,6 +77,7 @@ const FORMAT: StoredFormat<State> = {
   schema: z.looseObject({
     version: z.literal(1),
     last: z.string('the name of a lab').optional(),
+    track: z.string('the name of a track').optional(),
     labs: z.record(text, labSchema, 'labs by name: { … }').default(() => ({})),
   }),
   migrations: [],

@@ -4,13 +4,14 @@ import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { additions, course, outages } from '../../grader/lab/catalog.ts';
 import { type Lab, pointsOf, pointsOfPart } from '../../grader/lab/lab.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
-import { wrap } from '../../grader/results/text.ts';
+import { prerequisitesOf } from '../../grader/lab/tracks.ts';
+import { formatHours, wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { pointsEarned, readState, type State } from './state.ts';
 import { workFolder } from './workspace.ts';
 
 /** The width of the longest slug plus a gap. */
-export const SLUG_COLUMNS = Math.max(...course.map(({ slug }) => slug.length)) + 2;
+const SLUG_COLUMNS = Math.max(...course.map(({ slug }) => slug.length)) + 2;
 
 interface SyllabusRow {
   readonly slug: string;
@@ -19,6 +20,7 @@ interface SyllabusRow {
   readonly hours: string;
   /** `simulation`, or the real servers that it runs on. */
   readonly on: string;
+  readonly buildsOn: readonly string[];
   readonly started: boolean;
   readonly earned: number;
   readonly points: number;
@@ -35,6 +37,7 @@ export async function syllabusRows(root: string): Promise<SyllabusRow[]> {
       summary: lab.summary,
       hours: lab.hours,
       on: lab.on ?? 'simulation',
+      buildsOn: prerequisitesOf(lab),
       started: existsSync(workFolder(root, lab.slug)),
       earned: pointsEarned(state.labs[lab.slug]),
       points: pointsOf(lab),
@@ -52,7 +55,7 @@ async function loadOrWarn({ slug, load }: CatalogEntry): Promise<Lab | undefined
   }
 }
 
-export const formatProgress = (row: SyllabusRow) =>
+const formatProgress = (row: SyllabusRow) =>
   row.started || row.earned > 0 ? `${row.earned}/${row.points} points` : 'not started';
 
 /** Outages and custom labs get their own headings. */
@@ -63,12 +66,14 @@ export function syllabusLines(rows: readonly SyllabusRow[], { style }: Ui): stri
     const mark = row.earned === row.points ? '✓' : row.started ? '>' : ' ';
     const [title = '', ...more] = wrap(row.title, 78 - margin.length);
     const summary = wrap(row.summary, 78 - margin.length);
+    const facts = [`${formatProgress(row)}, ${formatHours(row.hours)}`];
+    if (row.buildsOn.length > 0) facts.push(`after ${row.buildsOn.join(', ')}`);
     return [
       ...(row.slug === outages[0]?.slug ? ['', 'Outages in miniature'] : []),
       ...(row.slug === firstCustomSlug ? ['', 'Labs of your own'] : []),
       `${mark} ${style.colours.bold(row.slug.padEnd(SLUG_COLUMNS))}${title}`,
       ...[...more, ...summary].map((line) => margin + line),
-      `${margin}${formatProgress(row)}, ${row.hours} hours`,
+      ...wrap(facts.join('; '), 80 - margin.length).map((line) => margin + line),
     ];
   });
 }

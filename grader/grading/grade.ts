@@ -16,6 +16,7 @@ import { WRITE_UP_FILE } from '../questions/write-up.ts';
 import type { Explanation, Report } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
 import { bootScript } from '../runners/simulation/open.ts';
+import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
 import { WorkerPool } from '../runners/simulation/pool.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { problemReport, reportOf } from './assemble.ts';
@@ -27,7 +28,7 @@ import { gradeParts } from './parts.ts';
  * gives a Report with `problems`. Rejects for an unknown lab or when `signal` aborts.
  */
 export async function grade(options: GradeOptions): Promise<Report> {
-  const lab = await loadLab(options.lab);
+  const lab = await withOwnScenarios(await loadLab(options.lab), options.ownScenarios);
   const { isolation = 'home' } = options;
   const isUntrusted = isolation !== 'home';
   const submission = await loadSubmission(lab, options.submission, { ...options, isUntrusted });
@@ -54,9 +55,9 @@ export async function grade(options: GradeOptions): Promise<Report> {
 export async function openRunner(
   lab: Lab,
   loaded: LoadedBundle,
-  options: Pick<GradeOptions, 'jobs' | 'runTimeoutMs' | 'recordsIn' | 'isolation'>,
+  options: Pick<GradeOptions, 'jobs' | 'runTimeoutMs' | 'recordsIn' | 'isolation' | 'ownScenarios'>,
 ): Promise<Runner> {
-  const { jobs, runTimeoutMs, recordsIn, isolation } = options;
+  const { jobs, runTimeoutMs, recordsIn, isolation, ownScenarios } = options;
   if (isOnServers(lab)) {
     const { ServersRunner } = await import('../runners/servers/runner.ts');
     return new ServersRunner({ lab, loaded, jobs, recordsIn, isolation });
@@ -70,7 +71,7 @@ export async function openRunner(
   const definition = customLabDefinition(lab.slug);
   const customLab = definition === undefined ? {} : { definition };
   return new WorkerPool(
-    { type: 'open', lab: lab.slug, loaded, bootCode, ...limit, ...customLab },
+    { type: 'open', lab: lab.slug, loaded, bootCode, ownScenarios, ...limit, ...customLab },
     { ...(jobs ? { jobs } : {}), ...(isolation ? { isolation } : {}) },
   );
 }

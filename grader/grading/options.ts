@@ -19,6 +19,8 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted'>
   readonly lab: string;
   /** Folder of the submission. */
   readonly submission: string;
+  /** The student's compiled scenarios, which run as a last part. They are trusted code. */
+  readonly ownScenarios?: string | undefined;
   readonly seeds: SeedChoice;
   /** Scenario ids to run; all when absent. */
   readonly only?: readonly string[];

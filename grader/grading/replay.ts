@@ -4,11 +4,12 @@
  */
 
 import { asSimulated, findScenario, type SimulatedLab } from '../lab/lab.ts';
-import { loadLab } from '../lab/load.ts';
+import { loadLab, withUsedLabs } from '../lab/load.ts';
 import { makeSheet, type QuestionSheet } from '../questions/sheet.ts';
 import type { SeedResult, Step } from '../results/report.ts';
 import { sanitize, sanitizeDeep } from '../results/sanitize.ts';
 import { openSession } from '../runners/simulation/open.ts';
+import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
 import type { SimulationSession } from '../runners/simulation/session.ts';
 import { kindOf, sortNodes } from '../sim/names.ts';
 import type { SubmissionLoadOptions } from '../submission/load.ts';
@@ -38,6 +39,8 @@ export interface Replay {
 export interface OpenOptions extends SubmissionLoadOptions {
   readonly lab: string;
   readonly submission: string;
+  /** The student's compiled scenarios. */
+  readonly ownScenarios?: string | undefined;
   /**
    * For a debugger: time at a breakpoint does not count, and the student's files keep their names.
    */
@@ -68,12 +71,9 @@ export async function replay(options: ReplayOptions): Promise<Replay> {
 type MessageFormatters = NonNullable<SimulatedLab['messageFormatters']>;
 
 /** The message formatters of a lab and of the labs that it uses. */
-async function messageFormattersOf({
-  uses = [],
-  messageFormatters,
-}: SimulatedLab): Promise<MessageFormatters> {
-  const used = await Promise.all(uses.map(async (slug) => asSimulated(await loadLab(slug))));
-  return Object.assign({}, ...used.map((lab) => lab.messageFormatters), messageFormatters);
+async function messageFormattersOf(lab: SimulatedLab): Promise<MessageFormatters> {
+  const labs = await withUsedLabs(lab);
+  return Object.assign({}, ...labs.map(({ messageFormatters }) => messageFormatters));
 }
 
 /** Wraps a trace line so that its text is sanitized lazily, because most lines are never read. */
@@ -116,8 +116,8 @@ export async function withSession<T>(
   options: OpenOptions,
   use: (session: SimulationSession, lab: SimulatedLab) => Promise<T>,
 ): Promise<T> {
-  const lab = asSimulated(await loadLab(options.lab));
-  const { submission, debugging, ...choice } = options;
+  const { submission, debugging, ownScenarios, ...choice } = options;
+  const lab = await withOwnScenarios(asSimulated(await loadLab(options.lab)), ownScenarios);
   const session = await openSession(lab, submission, {
     ...choice,
     ...(debugging ? { debugging: submission } : {}),

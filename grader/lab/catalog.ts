@@ -3,13 +3,13 @@
  * that has a `lab.ts`, so adding or removing one edits no other file. `labs/syllabus.json` only
  * gives their order.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../os/root.ts';
 import { customLabs, findWorkspace, labsIn } from '../os/workspace.ts';
 import type { Lab } from './lab.ts';
 import { loadLab, loadSolutionList } from './load.ts';
 import type { Mutant, Variant } from './mutant.ts';
+import { SYLLABUS } from './syllabus.ts';
 
 /** A lab by name. Its modules are loaded on demand. */
 export interface CatalogEntry {
@@ -27,9 +27,7 @@ const entryOf = (slug: string): CatalogEntry => ({
   variants: () => loadSolutionList<Variant>(slug, 'variants'),
 });
 
-const { order } = JSON.parse(readFileSync(join(ROOT, 'labs', 'syllabus.json'), 'utf8')) as {
-  order: readonly string[];
-};
+const { order } = SYLLABUS;
 
 /** Labs that the syllabus does not name come last, alphabetically. */
 const rankOf = (slug: string) => (order.includes(slug) ? order.indexOf(slug) : order.length);

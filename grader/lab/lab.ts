@@ -5,9 +5,11 @@
 import type { AnyContract, Contract, Formatter } from '../cluster/contract.ts';
 import type { Cluster, Invariant } from '../cluster/interface.ts';
 import type { NodeRules } from '../cluster/node-rules.ts';
+import type { LegendEntry } from '../results/legend.ts';
 import { isSystemName, type SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Diagnoser } from '../trace/diagnosis.ts';
+import type { Benchmark } from './benchmark.ts';
 import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
 import type { DeprecatedLabFields } from './deprecated.ts';
@@ -74,6 +76,10 @@ export interface SimulatedLab<C extends Contract = AnyContract>
    * The result is shown below the evidence, and never changes a verdict.
    */
   readonly diagnose?: Diagnoser;
+  /** Explains the abbreviations of this lab's formatters. Labs that use this one inherit it. */
+  readonly legend?: readonly LegendEntry[];
+  /** Measures what a solution costs. `lab test` runs it once the whole lab passes. */
+  readonly benchmark?: Benchmark<C>;
   /**
    * Files that a student may edit, but that scenarios marked `shipped` take from the skeleton.
    * Those scenarios show a failure on the original system, whatever the student has repaired since.

@@ -5,8 +5,9 @@ import { pathToFileURL } from 'node:url';
 import { workspaceOf } from '../os/paths.ts';
 import { IS_COMPILED, ROOT } from '../os/root.ts';
 import { COLLECTIONS, isSlug } from '../os/workspace.ts';
+import type { LegendEntry } from '../results/legend.ts';
 import { withCurrentNames } from './deprecated.ts';
-import type { Lab } from './lab.ts';
+import { isSimulated, type Lab, type SimulatedLab } from './lab.ts';
 import type { WorkspaceModule } from './workspace-labs.ts';
 
 /**
@@ -22,6 +23,16 @@ export async function loadLab(slug: string, compiledFile?: string): Promise<Lab>
   if (workspace === undefined) throw new Error(`there is no lab "${slug}"`);
   return loadFromWorkspace<Lab>({ workspace, slug, name: 'lab' });
 }
+
+/** The simulated labs that a lab builds on, and last the lab itself if it is simulated. */
+export async function withUsedLabs(lab: Lab): Promise<SimulatedLab[]> {
+  const used = await Promise.all((lab.uses ?? []).map((slug) => loadLab(slug)));
+  return [...used, lab].filter(isSimulated);
+}
+
+/** The legend of a lab, and those that it inherits. */
+export const legendOf = async (lab: Lab): Promise<LegendEntry[]> =>
+  (await withUsedLabs(lab)).flatMap(({ legend = [] }) => legend);
 
 /**
  * Loads `mutants.ts` or `variants.ts` from beside the reference solution. A missing file is an

@@ -4,7 +4,9 @@
  */
 
 import { z } from 'zod';
+import type { LegendEntry } from '../results/legend.ts';
 import { SYSTEM_NAMES } from '../servers/systems.ts';
+import type { Benchmark } from './benchmark.ts';
 import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
 import type { DeprecatedLabFields } from './deprecated.ts';
@@ -179,6 +181,21 @@ const simulated = z.strictObject({
   outputFormatters: recordSchema.optional(),
   messageFormatters: recordSchema.optional(),
   diagnose: callback.optional(),
+  legend: z
+    .array(
+      z.strictObject({ pattern: z.instanceof(RegExp), text } satisfies FieldSchemas<LegendEntry>),
+    )
+    .optional(),
+  benchmark: z
+    .strictObject({
+      nodes: nodeCounts,
+      operation: text,
+      setUp: callback.optional(),
+      operate: callback,
+      fault: z.strictObject({ text, inject: callback }).optional(),
+      reference: z.record(z.string(), z.number()),
+    } satisfies FieldSchemas<Benchmark>)
+    .optional(),
   shipped: strings.optional(),
   sealed: strings.optional(),
   peers: z.record(z.string(), strings).optional(),

@@ -4,6 +4,7 @@
  */
 
 import type { createColors } from 'picocolors';
+import { explainNotation, type LegendEntry } from '../results/legend.ts';
 import type {
   BuildProblem,
   Chart,
@@ -64,16 +65,37 @@ export function resultLines(result: ScenarioResult, style: Style): string[] {
   return [head, ...[...title.slice(1), ...notes].map((line) => ' '.repeat(TITLE_COLUMN) + line)];
 }
 
+/** Puts a label before the first of some lines, and indents the others as far. */
+function labelled(label: string, [first = '', ...rest]: readonly string[], style: Style): string[] {
+  return [
+    `  ${style.colours.dim(label.padEnd(DETAIL_COLUMN - 2))}${first}`,
+    ...rest.map((text) => ' '.repeat(DETAIL_COLUMN) + text),
+  ];
+}
+
+/** Formats a labelled paragraph, such as `Evidence`. Without a text, there is no label. */
+export const detailLines = (label: string, text: string | undefined, style: Style): string[] =>
+  text ? labelled(label, wrap(text, WIDTH - DETAIL_COLUMN), style) : [];
+
+/** What a reader needs beside the report to understand a failure. */
+export interface FailureContext {
+  readonly legend?: readonly LegendEntry[];
+  /** Names the code of the failing run that is still the skeleton's. */
+  readonly stubs?: string | undefined;
+}
+
 /** Formats a failure: rule, evidence, story, a question, and a command to paste. */
-export function failureLines(lab: string, result: ScenarioResult, style: Style): string[] {
+export function failureLines(
+  lab: string,
+  result: ScenarioResult,
+  style: Style,
+  { legend = [], stubs }: FailureContext = {},
+): string[] {
   const { firstBad, shrunk } = result;
   const lines = resultLines(result, style);
-  const detail = (label: string, texts: readonly string[]) => {
-    const [first = '', ...rest] = texts;
-    lines.push(`  ${style.colours.dim(label.padEnd(DETAIL_COLUMN - 2))}${first}`);
-    lines.push(...rest.map((text) => ' '.repeat(DETAIL_COLUMN) + text));
-  };
-  const text = (label: string, value: string) => detail(label, wrap(value, WIDTH - DETAIL_COLUMN));
+  const detail = (label: string, texts: readonly string[]) =>
+    lines.push(...labelled(label, texts, style));
+  const text = (label: string, value?: string) => lines.push(...detailLines(label, value, style));
   if (result.withheld) text('Broken rule', result.withheld.rule ?? `kind: ${result.withheld.kind}`);
   if (firstBad === undefined) return lines;
   const isSmaller = shrunk !== undefined && isShorter(shrunk);
@@ -92,10 +114,10 @@ export function failureLines(lab: string, result: ScenarioResult, style: Style):
     if (story.length > 0) detail('Story', packIntoLines(story, WIDTH - DETAIL_COLUMN));
     const chart = result.chart ? chartOf(result.chart) : [];
     if (chart.length > 0) lines.push('', ...chart, '');
-    if (isSmaller) {
-      text('Shrunk', describeShrinking(shrunk));
-    }
-    if (finding.lookAt) text('Look at', finding.lookAt);
+    text('Notation', explainNotation(legend, lines));
+    if (isSmaller) text('Shrunk', describeShrinking(shrunk));
+    text('Look at', finding.lookAt);
+    text('Not written', stubs);
   }
   if (result.seedsRun > 1) {
     const { seedsPassed, seedsRun } = result;
@@ -148,20 +170,23 @@ export function partHeading(id: string, title: string, { colours }: Style): stri
 }
 
 /** Formats the points, with one line per part and one for the total. */
-export function summaryLines(report: Report, style: Style): string[] {
-  const { colours } = style;
-  const lines = report.parts.map((part) => {
-    const mark = part.verdict === 'blocked' ? '-' : MARK[part.verdict];
-    const note =
-      part.verdict === 'blocked' ? `   not run: part ${part.blockedBy} earned nothing yet` : '';
-    const title = `Part ${part.id}  ${part.title}`.slice(0, 32).padEnd(33);
-    const points = `${part.earned}/${part.points}`.padStart(7);
-    return `${colourOf(part.verdict, style)(mark)} ${title}${points}${note}`;
-  });
-  const total = `${report.earned}/${report.points}`.padStart(7);
-  lines.push(colours.bold(`  ${'Total'.padEnd(33)}${total}`));
-  return lines;
+export const summaryLines = (report: Report, style: Style): string[] => [
+  ...report.parts.map((part) => partLine(part, style)),
+  totalLine(report, style),
+];
+
+/** Formats the verdict and the points of a part. */
+export function partLine(part: PartResult, style: Style): string {
+  const mark = part.verdict === 'blocked' ? '-' : MARK[part.verdict];
+  const note =
+    part.verdict === 'blocked' ? `   not run: part ${part.blockedBy} earned nothing yet` : '';
+  const title = `Part ${part.id}  ${part.title}`.slice(0, 32).padEnd(33);
+  const points = (part.points > 0 ? `${part.earned}/${part.points}` : '').padStart(7);
+  return `${colourOf(part.verdict, style)(mark)} ${title}${points}${note}`.trimEnd();
 }
+
+export const totalLine = ({ earned, points }: Report, { colours }: Style): string =>
+  colours.bold(`  ${'Total'.padEnd(33)}${`${earned}/${points}`.padStart(7)}`);
 
 /** Formats a whole report: the same lines that streaming prints, in the order of the lab. */
 export function reportLines(report: Report, style: Style): string[] {

@@ -1,11 +1,9 @@
 /**
- * Finds out which mutations a run reaches. Runs are deterministic, so a run that never evaluates
- * the changed code goes as it does without the change, and need not be made. The code is
- * instrumented with probes that write to the node's log, which changes nothing in a run.
+ * Finds out which places of a submission a run reaches. The code is instrumented with probes that
+ * write to the node's log, which changes nothing in a run.
  */
-import { LOG_LINES_MAX } from '../../cluster/process.ts';
-import type { TraceRecord } from '../../trace/trace.ts';
-import type { Mutation, SourceFile } from './mutations.ts';
+import { LOG_LINES_MAX } from '../cluster/process.ts';
+import type { TraceRecord } from '../trace/trace.ts';
 
 const PROBE = 'faultlab$probe';
 
@@ -23,28 +21,37 @@ function ${PROBE}Identity(value: unknown) {
 }
 `;
 
-/** Returns the text of a file with probes. The id of a probe is the index of its mutation. */
-export function instrument(file: SourceFile, mutations: readonly Mutation[]): string {
-  const insertions = mutations.flatMap(({ file: other, guard }, id) => {
-    if (other !== file || guard === undefined) return [];
-    const length = guard.end - guard.start;
+/** An expression, or without `end` a place where a statement may stand. */
+export interface ProbeSite {
+  readonly start: number;
+  readonly end?: number;
+}
+
+/** Returns the text of a file with probes. The id of a probe is the index of its site. */
+export function instrument(source: string, sites: readonly (ProbeSite | undefined)[]): string {
+  const insertions = sites.flatMap((site, id) => {
+    if (site === undefined) return [];
+    const { start, end } = site;
+    if (end === undefined) return [{ at: start, rank: 0, text: `${PROBE}(${id});` }];
     // At one position, expressions are closed first, and a longer one is opened before a shorter.
     return [
-      { at: guard.start, rank: -length, text: ` ${PROBE}(${id})((` },
-      { at: guard.end, rank: Number.MIN_SAFE_INTEGER, text: '))' },
+      { at: start, rank: start - end, text: ` ${PROBE}(${id})((` },
+      { at: end, rank: Number.MIN_SAFE_INTEGER, text: '))' },
     ];
   });
   insertions.sort((a, b) => a.at - b.at || a.rank - b.rank);
   let [result, from] = ['', 0];
   for (const { at, text } of insertions) {
-    result += file.text.slice(from, at) + text;
+    result += source.slice(from, at) + text;
     from = at;
   }
-  return result + file.text.slice(from) + PROBE_SOURCE;
+  return result + source.slice(from) + PROBE_SOURCE;
 }
 
 /** The ids of the probes that a trace shows; undefined if a log was full, and may lack some. */
-export function probesIn(trace: readonly TraceRecord[]): number[] | undefined {
+export function probesIn(
+  trace: readonly Pick<TraceRecord, 'node' | 'facts'>[],
+): number[] | undefined {
   const lineCounts = new Map<string | undefined, number>();
   const ids: number[] = [];
   for (const { node, facts } of trace) {

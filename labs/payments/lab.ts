@@ -2,6 +2,7 @@
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
 import { anyFaults, steps } from './scenarios/a-steps.ts';
@@ -18,6 +19,7 @@ export default defineLab({
   clauses,
   envelope,
   invariants: () => [],
+  benchmark,
   diagnose,
   messageFormatters,
   outputFormatters,

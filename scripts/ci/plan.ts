@@ -38,7 +38,7 @@ export function fixedJobs(labs: readonly Lab[]): Job[] {
     // The README's command. Its duration is a promise to users.
     { name: 'npm test', command: 'npm test', lane: 'exclusive' },
     cpu('demo', 'npx lab demo'),
-    ...NODE_VERSIONS.map((n) => cpu(`demo on Node ${n}`, onNode(n, 'bin/lab.mjs demo'))),
+    ...NODE_VERSIONS.map((n) => cpu(`demo on Node ${n}`, onNode(n, 'bin/lab.mjs demo raft'))),
     cpu('references and alternatives', npm('soundness', '--alternatives --seeds 2 --reference 2')),
     cpu(
       'long tests',

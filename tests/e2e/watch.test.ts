@@ -85,14 +85,11 @@ test('each save reruns the failing scenario until it passes', { tags: ['long'] }
   expect(scenariosIn(second)).toEqual([failing]);
   expect(second).toContain(`✗ ${failing}`);
 
-  // A new session remembers the failure, and runs that scenario before the others.
-  expect(await watcher.stop('SIGINT')).toEqual({ code: 0, errors: '' });
-  const restarted = startWatching(root, 'A1', failing);
-  expect(scenariosIn(await restarted.nextResult())).toEqual([failing, 'A1']);
-
+  // When it passes, all are tested again without being asked for.
   writeFileSync(file, correct);
-  expect(await restarted.nextResult()).toContain(`${failing} passes now`);
-  expect(await restarted.stop('SIGINT')).toEqual({ code: 0, errors: '' });
+  const third = await watcher.nextResult();
+  expect(third).toMatch(new RegExp(`✓ ${failing}[^]*all scenarios[^]*✓ A1[^]*Next: `));
+  expect(await watcher.stop('SIGINT')).toEqual({ code: 0, errors: '' });
 });
 
 test('a syntax error is reported, and watching goes on', { tags: ['long'] }, async () => {

@@ -7,7 +7,15 @@ import { isSimulated, isSpecification } from '../../grader/lab/lab.ts';
 import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
 
 const REQUIRED = ['README.md', 'hints.md', 'lab.ts', 'skeleton'];
-const OPTIONAL = ['contract.ts', 'scenarios', 'checks', 'feedback', 'hidden.ts', 'hidden'];
+const OPTIONAL = [
+  'contract.ts',
+  'scenarios',
+  'checks',
+  'feedback',
+  'my.scenarios.ts',
+  'hidden.ts',
+  'hidden',
+];
 
 const entriesOf = (folder: string, options = { recursive: false }) =>
   existsSync(folder) ? readdirSync(folder, { ...options, encoding: 'utf8' }) : [];

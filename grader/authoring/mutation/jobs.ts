@@ -8,7 +8,7 @@ import { solutionFolder } from '../../os/paths.ts';
 import { openSession } from '../../runners/simulation/open.ts';
 import type { SimulationSession } from '../../runners/simulation/session.ts';
 import { SubmissionProblems } from '../../submission/load.ts';
-import { probesIn } from './coverage.ts';
+import { probesIn } from '../../submission/probes.ts';
 
 export interface Run {
   readonly scenario: string;

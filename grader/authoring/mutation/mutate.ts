@@ -4,8 +4,8 @@
  */
 import { availableParallelism } from 'node:os';
 import { type SimulatedLab, scenariosOf, seedCounts } from '../../lab/lab.ts';
+import { instrument } from '../../submission/probes.ts';
 import { runInPool } from '../bulk-pool.ts';
-import { instrument } from './coverage.ts';
 import {
   type BaselineJob,
   type BaselineRun,
@@ -111,7 +111,13 @@ async function measureBaseline(
   { lab, program, mutations }: MutateOptions,
   runs: readonly Run[],
 ): Promise<BaselineRun[]> {
-  const probes = program.files.map((file) => rewrite(file.name, instrument(file, mutations)));
+  // Runs are deterministic, so a mutant needs only the runs that evaluate its changed code.
+  const probes = program.files.map((file) => {
+    const sites = mutations.map((mutation) =>
+      mutation.file === file ? mutation.guard : undefined,
+    );
+    return rewrite(file.name, instrument(file.text, sites));
+  });
   const shareCount = Math.min(runs.length, availableParallelism());
   const shares = Array.from({ length: shareCount }, (_, share) =>
     runs.filter((_, i) => i % shareCount === share),

@@ -1,6 +1,6 @@
 import { transformSync } from 'esbuild';
 import { describe, expect, test } from 'vitest';
-import { instrument } from './coverage.ts';
+import { instrument } from '../../submission/probes.ts';
 import { mutatedText, mutationsOf } from './mutations.ts';
 
 const fileOf = (body: string) => ({ name: 'a.ts', text: `async function f() { ${body} }` });
@@ -93,7 +93,13 @@ test('probes report the mutations that a call reaches, and change no result', ()
   }`;
   const file = { name: 'a.ts', text };
   const mutations = mutationsOf(file);
-  const { code } = transformSync(instrument(file, mutations), { loader: 'ts' });
+  const { code } = transformSync(
+    instrument(
+      file.text,
+      mutations.map(({ guard }) => guard),
+    ),
+    { loader: 'ts' },
+  );
   const call = (a: number) => {
     const reached: string[] = [];
     const log = (line: string) => reached.push(mutations[Number(line.split(' ')[1])]?.key ?? '');

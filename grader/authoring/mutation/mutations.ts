@@ -1,6 +1,7 @@
 /** Lists the mutations of a file, and gives each a key that outlasts edits elsewhere in the file. */
+
+import { type Path, pathsIn, scopeOf } from '../../submission/syntax.ts';
 import { isForPeople, OPERATORS, type Range, type SourceChange } from './operators.ts';
-import { type Path, pathsIn, scopeOf } from './syntax.ts';
 
 export interface SourceFile {
   /** The path below the folder of the solution. */

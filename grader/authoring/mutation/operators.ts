@@ -4,7 +4,7 @@
  * a lab and a line of explanation.
  */
 import type { AnyNode, BinaryExpression } from 'acorn';
-import { ancestryOf, contains, isFunction, type Path } from './syntax.ts';
+import { ancestryOf, contains, isFunction, type Path } from '../../submission/syntax.ts';
 
 export interface Range {
   readonly start: number;

@@ -1,0 +1,107 @@
+/**
+ * `lab init [folder]`: makes a workspace that can be committed and cloned. Run from a newer version,
+ * it updates the course there. It never overwrites a file of the student's.
+ */
+import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { readText, writeAtomically } from '../../grader/os/files.ts';
+import { isPackage } from '../../grader/os/root.ts';
+import { stateFile } from '../../grader/os/workspace.ts';
+import { wrap } from '../../grader/results/text.ts';
+import { defineCommand } from '../command.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { writePortableTypeSettings } from '../workspace/editor.ts';
+import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
+import { changeState } from '../workspace/state.ts';
+import { hasPortableInstall, installCourse } from '../workspace/vendor.ts';
+import { displayPath, findWorkspace } from '../workspace/workspace.ts';
+
+/** Progress and saved failures are committed. The rest of `.lab/` is made again when needed. */
+const IGNORED = ['node_modules/', '.lab/*', '!.lab/state.json', '!.lab/failures/'];
+
+const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
+
+const workspaceFiles = () => ({
+  'package.json': json({ private: true, type: 'module' }),
+  '.gitattributes': '* text=auto eol=lf\n',
+  '.vscode/settings.json': json({ 'search.exclude': { '.lab': true, vendor: true } }),
+  '.devcontainer/devcontainer.json': json({
+    name: 'Faultlab',
+    image: 'mcr.microsoft.com/devcontainers/typescript-node:22',
+    postCreateCommand: 'npm ci',
+    postAttachCommand: 'npx lab',
+  }),
+  '.github/workflows/grade.yml': readFileSync(
+    join(ROOT, 'docs', 'templates', 'github-grade.yml'),
+    'utf8',
+  ),
+});
+
+export const command = defineCommand({
+  summary: 'make a folder of your own for the course, or update the course in it',
+  arguments: { folder: { type: 'optional', help: 'default: the current folder' } },
+  async run(ui, { folder = '.' }) {
+    requireInstructorCopy('lab init');
+    const previous = findWorkspace();
+    const root = makeFolder(resolve(folder));
+    const created = Object.entries(workspaceFiles()).flatMap(([name, text]) => {
+      if (existsSync(join(root, name))) return [];
+      writeAtomically(join(root, name), text);
+      return name;
+    });
+    if (addIgnored(root)) created.push('.gitignore');
+    const hasCopiedWork = isPackage(previous) && copyWork(previous, root);
+    // The state file also marks the folder as a workspace, for commands that run below it.
+    changeState(root, () => {});
+    if (writePortableTypeSettings(root, 'work')) created.push('work/tsconfig.json');
+    const labelled = (label: string, text: string) =>
+      wrap(text, 69).map((line, i) => `  ${(i === 0 ? label : '').padEnd(9)}${line}`);
+    if (created.length > 0) ui.out(...labelled('new', created.join(', ')));
+    if (hasCopiedWork) ui.out(...labelled('copied', `your work and progress from ${previous}`));
+    if (!hasPortableInstall(root)) {
+      ui.err('lab: installing the course …');
+      ui.out(...labelled('course', await installCourse(root)));
+    }
+    const cd = root === process.cwd() ? '' : `cd ${displayPath(root)} && `;
+    ui.out(
+      '',
+      'Commit everything here. In a clone, npm ci brings the course back.',
+      `Next: ${cd}npx lab`,
+    );
+    return 0;
+  },
+});
+
+/** Returns its real path. @throws {UsageError} for a file, or a folder inside a checkout */
+function makeFolder(folder: string): string {
+  for (let outer = folder; outer !== dirname(outer); outer = dirname(outer)) {
+    const isFile = existsSync(outer) && !statSync(outer).isDirectory();
+    if (!isFile && !isPackage(outer)) continue;
+    const what = isFile
+      ? `${outer} is a file`
+      : `${outer} is the course itself, whose work/ git ignores`;
+    throw new UsageError({ what, todo: 'give another folder: lab init ../my-labs' });
+  }
+  mkdirSync(folder, { recursive: true });
+  return realpathSync(folder);
+}
+
+/** Adds the missing lines to `.gitignore`. Returns whether there were any. */
+function addIgnored(root: string): boolean {
+  const file = join(root, '.gitignore');
+  const lines = existsSync(file) ? readText(file).trimEnd().split('\n') : [];
+  const missing = IGNORED.filter((line) => !lines.includes(line));
+  if (missing.length > 0) writeAtomically(file, `${[...lines, ...missing].join('\n')}\n`);
+  return missing.length > 0;
+}
+
+/** Brings along what was done in a checkout, unless the workspace has a state of its own. */
+function copyWork(checkout: string, root: string): boolean {
+  if (!existsSync(join(checkout, 'work')) || existsSync(stateFile(root))) return false;
+  const keep = { recursive: true, force: false };
+  const filter = (path: string) => path !== join(checkout, 'work', 'tsconfig.json');
+  cpSync(join(checkout, 'work'), join(root, 'work'), { ...keep, filter });
+  for (const name of ['state.json', 'failures'].map((name) => join('.lab', name)))
+    if (existsSync(join(checkout, name))) cpSync(join(checkout, name), join(root, name), keep);
+  return true;
+}

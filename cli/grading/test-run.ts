@@ -1,0 +1,100 @@
+/**
+ * One run of `lab test`, alone or in watch mode: grades the student's work, records the outcome, and
+ * prints it with what needs attention last, where the eye is.
+ */
+import { runBenchmark } from '../../grader/grading/benchmark.ts';
+import type { GradeOptions } from '../../grader/grading/options.ts';
+import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { legendOf } from '../../grader/lab/load.ts';
+import { explanationLines } from '../../grader/report/explanation.ts';
+import { figureLines } from '../../grader/report/figures.ts';
+import { overviewLines } from '../../grader/report/overview.ts';
+import { failureLines, problemLines } from '../../grader/report/terminal.ts';
+import { isCutOff, type Report, type ScenarioResult } from '../../grader/results/report.ts';
+import { wrap } from '../../grader/results/text.ts';
+import { updateSavedSchedules } from '../runs/schedules.ts';
+import type { Ui } from '../terminal/ui.ts';
+import { countsAsScore } from '../workspace/select.ts';
+import { changeState, recordReport } from '../workspace/state.ts';
+import { displayPath } from '../workspace/workspace.ts';
+import { gradeAndPrint, showOutcome } from './print.ts';
+import { describeStubs } from './stubs.ts';
+import { resultWithin, showTypeErrors, typecheck } from './typecheck.ts';
+
+export interface TestRequest {
+  readonly root: string;
+  /** With the student's own scenarios, if `options` names any. */
+  readonly lab: Lab;
+  readonly options: Omit<GradeOptions, 'lab' | 'onProgress'>;
+  readonly output: 'short' | 'verbose' | 'json';
+}
+
+/** Types are checked beside the grading. A slow compiler must not hold up the result. */
+const TYPE_CHECK_WAIT_MS = 1500;
+/** `--verbose` shows only so many failures in full, because later ones are often the same bug. */
+const VERBOSE_FAILURES_MAX = 3;
+
+/** Rejects if `options.signal` aborts. */
+export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
+  const { root, lab, options, output } = request;
+  const typeCheck = new AbortController();
+  const types =
+    output === 'json' ? undefined : typecheck(options.submission, typeCheck.signal, lab.given);
+  try {
+    const report = await gradeAndPrint(ui, lab, options, { silent: output !== 'verbose' });
+    const typeErrors = types && (await resultWithin(types, TYPE_CHECK_WAIT_MS));
+    options.signal?.throwIfAborted();
+    changeState(root, (state) => recordReport(state, report, countsAsScore(lab, options.seeds)));
+    updateSavedSchedules(root, report, options.seeds);
+    if (output === 'json') ui.out(JSON.stringify(report, null, 2));
+    else if (output === 'short') await showShortOutcome(ui, request, report);
+    else
+      showOutcome(ui, report, { failuresMax: VERBOSE_FAILURES_MAX, legend: await legendOf(lab) });
+    if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
+      await showFigures(ui, request);
+    showTypeErrors(ui, report, typeErrors ?? [], displayPath(options.submission));
+    return report;
+  } finally {
+    typeCheck.abort();
+  }
+}
+
+/** The failed scenarios in the order of the lab, and after them the undecided ones. */
+export function failuresIn(report: Report): ScenarioResult[] {
+  const results = report.parts.flatMap((part) => part.scenarios);
+  return ['failed', 'undecided'].flatMap((kind) =>
+    results.filter(({ verdict }) => verdict === kind),
+  );
+}
+
+async function showShortOutcome(ui: Ui, request: TestRequest, report: Report): Promise<void> {
+  const { root, lab, options } = request;
+  if (report.problems.length > 0) {
+    ui.out(...problemLines(report.problems, ui.style));
+    return;
+  }
+  const overview = overviewLines(lab, report, ui.style);
+  if (report.explain) overview.push(...explanationLines(lab.slug, report.explain, ui.style));
+  ui.out(...overview);
+  const [failure] = failuresIn(report);
+  if (failure === undefined) return;
+  const { id: scenario, firstBad } = failure;
+  const stubs =
+    firstBad?.verdict === 'failed' && !isCutOff(firstBad)
+      ? await describeStubs(root, lab, { ...options, scenario, seed: firstBad.seed })
+      : undefined;
+  const context = { legend: await legendOf(lab), stubs };
+  ui.out(
+    ...(overview.length > 0 ? [''] : []),
+    ...failureLines(lab.slug, failure, ui.style, context),
+  );
+}
+
+async function showFigures(ui: Ui, { lab, options }: TestRequest): Promise<void> {
+  const benchmark = isSimulated(lab) ? lab.benchmark : undefined;
+  if (benchmark === undefined) return;
+  const { submission, uses } = options;
+  const measurement = await runBenchmark(benchmark, { lab: lab.slug, submission, uses });
+  if (measurement.kind === 'measured') ui.out('', ...figureLines(benchmark, measurement.figures));
+  else ui.out('', ...wrap(`No figures, as the benchmark did not end: ${measurement.reason}`, 80));
+}

@@ -1,0 +1,85 @@
+/** Compiles and validates `work/<lab>/my.scenarios.ts`, and writes an example of it. */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { z } from 'zod';
+import { compileModule, importCompiled } from '../../grader/lab/compile-module.ts';
+import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
+import { customLabFile } from '../../grader/os/paths.ts';
+import { withOwnScenarios } from '../../grader/runners/simulation/own-scenarios.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { labFolder, ROOT } from './root.ts';
+import { displayPath, workFolder } from './workspace.ts';
+
+const COMPILED_PREFIX = 'my-';
+
+export interface LabWithOwnScenarios {
+  readonly lab: Lab;
+  /** The compiled file, for `grade` and `replay`. Absent if the student has no scenarios. */
+  readonly ownScenarios?: string;
+}
+
+/** @throws {UsageError | LabLoadError} if the file does not compile, or exports something else */
+export async function addOwnScenarios(root: string, lab: Lab): Promise<LabWithOwnScenarios> {
+  const source = join(workFolder(root, lab.slug), OWN_SCENARIOS_FILE);
+  if (!isSimulated(lab) || !existsSync(source)) return { lab };
+  const compiled = await compileModule(root, relative(root, source));
+  // Node never imports a file twice, so each version needs a name of its own.
+  const hash = createHash('sha256').update(compiled.code).update(compiled.map).digest('hex');
+  const file = customLabFile(root, lab.slug, COMPILED_PREFIX + hash.slice(0, 12));
+  const { error, data } = schemaFor(lab).safeParse(await importCompiled(compiled, file));
+  if (error) throw shapeError(source, error);
+  writeAtomically(`${file}.map`, compiled.map);
+  removeOlderVersions(file);
+  return data.length === 0
+    ? { lab }
+    : { lab: await withOwnScenarios(lab, file), ownScenarios: file };
+}
+
+function schemaFor({ parts }: Lab) {
+  const count = z.int().min(1).max(10_000);
+  const partIds = parts.filter(({ scenarios }) => scenarios.length > 0).map(({ id }) => id);
+  const scenario = z.strictObject({
+    title: z.string(),
+    run: z.custom((value) => typeof value === 'function', 'must be a function'),
+    part: z.enum(partIds).optional(),
+    nodes: z.union([count, z.record(z.string(), count)]).optional(),
+    seeds: count.optional(),
+    sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
+  });
+  return z.array(scenario, 'its default export must be defineScenarios([…])');
+}
+
+function shapeError(source: string, { issues: [issue] }: z.ZodError): UsageError {
+  const [index, ...fields] = issue?.path ?? [];
+  const where =
+    index === undefined ? [] : [[`scenario ${Number(index) + 1}`, ...fields].join(', ')];
+  return new UsageError({
+    what: [displayPath(source), ...where, issue?.message].join(': '),
+    todo: 'correct it; a scenario has title and run, and may have part, nodes, seeds and sweep',
+  });
+}
+
+function removeOlderVersions(file: string): void {
+  const folder = dirname(file);
+  for (const name of readdirSync(folder)) {
+    const isOlder = name.startsWith(COMPILED_PREFIX) && !join(folder, name).startsWith(file);
+    if (isOlder) rmSync(join(folder, name), { force: true });
+  }
+}
+
+/** Copies the lab's example, or else the general one. Returns false if the student has the file. */
+export function writeExampleScenarios(root: string, lab: Lab): boolean {
+  if (!isSimulated(lab)) {
+    const what = `${lab.slug} is not simulated, so you cannot script its faults`;
+    throw new UsageError({ what, todo: 'leave --scenarios out' });
+  }
+  const target = join(workFolder(root, lab.slug), OWN_SCENARIOS_FILE);
+  if (existsSync(target)) return false;
+  const example = join(labFolder(lab.slug), OWN_SCENARIOS_FILE);
+  const general = join(ROOT, 'labs', 'kit', OWN_SCENARIOS_FILE);
+  writeAtomically(target, readFileSync(existsSync(example) ? example : general, 'utf8'));
+  return true;
+}

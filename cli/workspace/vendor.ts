@@ -1,0 +1,77 @@
+/**
+ * Installs the running course into a workspace, from a tarball that stays in its `vendor/`. The
+ * course is on no registry, so only then does `npm ci` work in a clone, in CI and in a container.
+ */
+import { createHash } from 'node:crypto';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { writeAtomically } from '../../grader/os/files.ts';
+import { installedIn, ROOT } from '../../grader/os/root.ts';
+import { UsageError } from '../terminal/errors.ts';
+
+const TARBALL = /^faultlab-[0-9a-f]{8}\.tgz$/;
+
+const manifestIn = (folder: string) =>
+  JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+
+/** Whether the workspace has installed the running course, from a source that a clone has too. */
+export function hasPortableInstall(root: string): boolean {
+  if (installedIn(ROOT) !== root) return false;
+  const { dependencies, devDependencies } = manifestIn(root);
+  const source: string | undefined = { ...dependencies, ...devDependencies }.faultlab;
+  return source !== undefined && !/^file:(?!vendor\/)/.test(source);
+}
+
+/** Returns the path of the tarball, relative to `root`. Those of earlier versions are removed. */
+export async function installCourse(root: string): Promise<string> {
+  const tarball = await packCourse();
+  // npm caches a tarball by its path, so each version has a name of its own.
+  const name = `faultlab-${createHash('sha256').update(tarball).digest('hex').slice(0, 8)}.tgz`;
+  writeAtomically(join(root, 'vendor', name), tarball);
+  const typescript = `typescript@${manifestIn(ROOT).devDependencies.typescript}`;
+  const extras = existsSync(join(root, 'node_modules', 'typescript')) ? [] : [typescript];
+  await npm(root, ['install', '--no-audit', '--no-fund', `./vendor/${name}`, ...extras]);
+  for (const other of readdirSync(join(root, 'vendor')))
+    if (other !== name && TARBALL.test(other)) rmSync(join(root, 'vendor', other));
+  return `vendor/${name}`;
+}
+
+async function packCourse(): Promise<Buffer> {
+  const scratch = mkdtempSync(join(tmpdir(), 'faultlab-pack-'));
+  try {
+    const source =
+      installedIn(ROOT) === undefined ? ROOT : copyWithoutScripts(join(scratch, 'package'));
+    const output = await npm(source, ['pack', '--silent', '--pack-destination', scratch]);
+    return readFileSync(join(scratch, output.trim().split('\n').at(-1) ?? ''));
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+/** An installed package cannot be built again, and npm 10 tries that even with --ignore-scripts. */
+function copyWithoutScripts(target: string): string {
+  cpSync(ROOT, target, { recursive: true, filter: (path) => path !== join(ROOT, 'node_modules') });
+  const { scripts, ...manifest } = manifestIn(ROOT);
+  writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+  return target;
+}
+
+async function npm(cwd: string, args: readonly string[]): Promise<string> {
+  const { execa } = await import('execa');
+  const { failed, stdout, stderr, shortMessage } = await execa('npm', args, { cwd, reject: false });
+  if (!failed) return stdout;
+  const cause = (stderr || shortMessage || '').split('\n').slice(0, 5).join('\n    ');
+  throw new UsageError({
+    what: `npm ${args[0]} failed in ${cwd}:\n    ${cause}`,
+    todo: 'mend that, and run the command again; it keeps what is there',
+  });
+}

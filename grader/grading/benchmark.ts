@@ -1,0 +1,72 @@
+/** Runs the benchmark of a lab on a submission. */
+import type { Cluster } from '../cluster/interface.ts';
+import type { Benchmark, Figures } from '../lab/benchmark.ts';
+import { scenariosOf } from '../lab/lab.ts';
+import { type OpenOptions, withSession } from './replay.ts';
+
+const OPERATIONS = 40;
+/** Recovery depends on random timeouts, so each figure is the median of several runs. */
+const SEEDS = [1, 2, 3, 4, 5];
+
+export type Measurement =
+  | { readonly kind: 'measured'; readonly figures: Figures }
+  | { readonly kind: 'failed'; readonly reason: string };
+
+/** `options.lab` must be the lab of the benchmark. */
+export function runBenchmark(benchmark: Benchmark, options: OpenOptions): Promise<Measurement> {
+  return withSession(options, async (session, lab): Promise<Measurement> => {
+    const runs: Figures[] = [];
+    for (const [i, seed] of SEEDS.entries()) {
+      // The first scenario lends its id, by which a lab chooses its invariants.
+      const { id = '', title = '', lookAt = '' } = scenariosOf(lab)[0] ?? {};
+      const run = (cluster: Cluster) => {
+        runs[i] = measure(benchmark, cluster);
+      };
+      const scenario = { id, title, lookAt, points: 0, nodes: benchmark.nodes, run };
+      const { result } = await session.run(scenario, seed);
+      if (result.verdict !== 'passed')
+        return { kind: 'failed', reason: result.finding?.evidence ?? result.undecided ?? '' };
+    }
+    const medianOf = (name: keyof Figures) => round(median(runs.map((run) => run[name] ?? 0)));
+    const figures = {
+      messages: medianOf('messages'),
+      fsyncs: medianOf('fsyncs'),
+      latencyMs: medianOf('latencyMs'),
+      ...(benchmark.fault ? { recoveryMs: medianOf('recoveryMs') } : {}),
+    };
+    return { kind: 'measured', figures };
+  });
+}
+
+function measure({ setUp, operate, fault }: Benchmark, cluster: Cluster): Figures {
+  const fsyncCount = () =>
+    cluster.nodes.reduce((sum, node) => sum + cluster.boundaryCount(node, 'fsync'), 0);
+  const timed = (action: () => void) => {
+    const beganMs = cluster.nowMs;
+    action();
+    return cluster.nowMs - beganMs;
+  };
+  setUp?.(cluster);
+  // The first operation pays for finding the leader, opening files and the like.
+  operate(cluster, 0);
+  const [messagesBefore, fsyncsBefore] = [cluster.count('messages'), fsyncCount()];
+  const latenciesMs = Array.from({ length: OPERATIONS }, (_, i) =>
+    timed(() => operate(cluster, i + 1)),
+  );
+  const figures = {
+    messages: (cluster.count('messages') - messagesBefore) / OPERATIONS,
+    fsyncs: (fsyncCount() - fsyncsBefore) / OPERATIONS,
+    latencyMs: median(latenciesMs),
+  };
+  if (fault === undefined) return figures;
+  const recoveryMs = timed(() => {
+    fault.inject(cluster);
+    operate(cluster, OPERATIONS + 1);
+  });
+  return { ...figures, recoveryMs };
+}
+
+const median = (values: readonly number[]) =>
+  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
+
+const round = (value: number) => (value >= 100 ? Math.round(value) : Math.round(10 * value) / 10);

@@ -1,0 +1,33 @@
+/**
+ * A benchmark measures what a correct solution costs, in one simulated run: operations one after
+ * another without faults, and then one more after a fault. It earns no points. The figures are
+ * counts and virtual times, so they are the same on every machine.
+ */
+import type { AnyContract, Contract } from '../cluster/contract.ts';
+import type { Cluster } from '../cluster/interface.ts';
+import type { NodeCounts } from '../sim/names.ts';
+
+export interface Benchmark<C extends Contract = AnyContract> {
+  readonly nodes: NodeCounts;
+  /** The name of one operation: `put`. */
+  readonly operation: string;
+  /** Runs until the cluster is ready, such as until it has a leader. This is not measured. */
+  setUp?(cluster: Cluster<C>): void;
+  /** Runs the operation with this index to its end, retrying as a client would. */
+  operate(cluster: Cluster<C>, index: number): void;
+  /** `text` completes "Recovery after …": `the leader crashes`. */
+  readonly fault?: { readonly text: string; inject(cluster: Cluster<C>): void };
+  /** The figures of the reference, which students may not have. A test keeps them current. */
+  readonly reference: Figures;
+}
+
+export interface Figures {
+  /** Requests and replies of all nodes, for each operation. */
+  readonly messages: number;
+  /** On all nodes, for each operation. */
+  readonly fsyncs: number;
+  /** The median duration of an operation. */
+  readonly latencyMs: number;
+  /** From the fault until the next operation has ended. */
+  readonly recoveryMs?: number;
+}

@@ -1,0 +1,94 @@
+/**
+ * Compiles a TypeScript module of a workspace, such as a lab or a student's scenarios, into one
+ * file. The file includes everything except the grader, which it shares with the process that loads
+ * it.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { BuildFailure, Plugin } from 'esbuild';
+import { BUNDLE_NAME, makeLocator } from '../bundler/loaded-bundle.ts';
+import { writeAtomically } from '../os/files.ts';
+import { ROOT } from '../os/root.ts';
+import { isSystemName } from '../servers/systems.ts';
+import { LabLoadError } from './load-error.ts';
+
+export interface CompiledModule {
+  /** The entry point, relative to the workspace. */
+  readonly source: string;
+  readonly code: string;
+  readonly map: string;
+  /** Paths relative to the workspace. */
+  readonly sources: readonly string[];
+}
+
+/** @throws {LabLoadError} with file and line */
+export async function compileModule(workspace: string, source: string): Promise<CompiledModule> {
+  const { build } = await import('esbuild');
+  try {
+    const result = await build({
+      absWorkingDir: workspace,
+      entryPoints: [source],
+      // With the output at the workspace root, the source map has paths relative to it.
+      outfile: 'lab.mjs',
+      bundle: true,
+      write: false,
+      metafile: true,
+      format: 'esm',
+      platform: 'node',
+      target: 'node20',
+      sourcemap: 'external',
+      logLevel: 'silent',
+      plugins: [sharedGrader],
+    });
+    const text = (extension: string) =>
+      result.outputFiles.find(({ path }) => path.endsWith(extension))?.text ?? '';
+    const sources = Object.keys(result.metafile.inputs);
+    return { source, code: text('.mjs'), map: text('.map'), sources };
+  } catch (error) {
+    const { errors } = error as BuildFailure;
+    if (!Array.isArray(errors)) throw error;
+    const lines = errors.map(({ text, location }) => {
+      const at =
+        location === null ? source : `${location.file}:${location.line}:${location.column + 1}`;
+      return `${at}: ${text}`;
+    });
+    throw new LabLoadError(lines.join('\n'));
+  }
+}
+
+/** Resolves `faultlab` to the running grader, wherever it is installed. */
+const sharedGrader: Plugin = {
+  name: 'shared-grader',
+  setup(plugin) {
+    plugin.onResolve({ filter: /^faultlab(\/|$)/ }, ({ path }) => {
+      const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+      const name = path.slice('faultlab/'.length);
+      const systemFile = isSystemName(name) ? exports['./*'].default.replace('*', name) : undefined;
+      const file = exports[path.replace(/^faultlab/, '.')]?.default ?? systemFile;
+      if (file === undefined) return { errors: [{ text: `there is no module ${path}` }] };
+      return { path: pathToFileURL(join(ROOT, file)).href, external: true };
+    });
+  },
+};
+
+/**
+ * Writes the module to `file`, and returns its default export.
+ * @throws {LabLoadError} if its top level throws
+ */
+export async function importCompiled(compiled: CompiledModule, file: string): Promise<unknown> {
+  const isUnchanged = existsSync(file) && readFileSync(file, 'utf8') === compiled.code;
+  if (!isUnchanged) writeAtomically(file, compiled.code);
+  const loaded = await import(pathToFileURL(file).href).catch((error: Error) => {
+    const location = locateError(error, { file, map: compiled.map }) ?? compiled.source;
+    throw new LabLoadError(`${location}: ${error?.message ?? error}`);
+  });
+  return (loaded as { default?: unknown }).default;
+}
+
+/** The line of the source at which a compiled module threw. */
+export function locateError(error: unknown, { file, map }: { file: string; map: string }) {
+  const stack = String((error as Error | undefined)?.stack);
+  const locate = makeLocator({ code: '', hash: '', map });
+  return locate(stack.replaceAll(pathToFileURL(file).href, BUNDLE_NAME));
+}

@@ -1,0 +1,22 @@
+/** The scenarios that a student writes in `work/<lab>/my.scenarios.ts`. They earn no points. */
+import type { AnyContract, Contract } from '../cluster/contract.ts';
+import type { Scenario } from './scenario.ts';
+
+export const OWN_SCENARIOS_FILE = 'my.scenarios.ts';
+
+export interface OwnScenario<C extends Contract = AnyContract>
+  extends Pick<Scenario<C>, 'title' | 'run' | 'sweep'> {
+  /** The part whose invariants watch the run. @default the first part */
+  readonly part?: string;
+  /** @default the nodes of that part's first scenario */
+  readonly nodes?: Scenario['nodes'];
+  /** The number of runs, each with other latencies and timeouts. @default 5 */
+  readonly seeds?: number;
+}
+
+/** Declares a student's scenarios. It returns its argument unchanged, and gives it its type. */
+export function defineScenarios<C extends Contract = AnyContract>(
+  scenarios: readonly OwnScenario<C>[],
+): readonly OwnScenario<C>[] {
+  return scenarios;
+}

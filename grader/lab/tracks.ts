@@ -1,0 +1,40 @@
+/** The tracks and prerequisites of the syllabus, for the labs that this copy of the course has. */
+import { course } from './catalog.ts';
+import { type Lab, type Part, pointsOf, pointsOfPart } from './lab.ts';
+import { loadLab } from './load.ts';
+import { SYLLABUS, type Track, type TrackStep } from './syllabus.ts';
+
+const isInCourse = (slug: string) => course.some((entry) => entry.slug === slug);
+
+/** A track that lacks a lab would not be what its summary promises, so it is left out. */
+export const tracks: readonly Track[] = (SYLLABUS.tracks ?? []).filter(({ steps }) =>
+  steps.every(({ lab }) => isInCourse(lab)),
+);
+
+/** The slugs of the labs to do before this one. */
+export function prerequisitesOf({ slug, uses = [] }: Lab): string[] {
+  return [...new Set([...uses, ...(SYLLABUS.buildsOn?.[slug] ?? [])])].filter(isInCourse);
+}
+
+export interface LoadedStep {
+  readonly lab: Lab;
+  readonly parts: readonly Part[];
+}
+
+export async function loadStep({ lab: slug, parts }: TrackStep): Promise<LoadedStep> {
+  const lab = await loadLab(slug);
+  return { lab, parts: lab.parts.filter(({ id }) => parts?.includes(id) ?? true) };
+}
+
+/** Estimates hours in the form of `Lab.hours`. A part takes its share of the lab's points. */
+export function hoursOf(steps: readonly LoadedStep[]): string {
+  let [least, most] = [0, 0];
+  for (const { lab, parts } of steps) {
+    const share = parts.reduce((sum, part) => sum + pointsOfPart(part), 0) / pointsOf(lab);
+    const [from = 0, to = from] = lab.hours.split(/[–-]/).map(Number);
+    least += share * from;
+    most += share * to;
+  }
+  if (most < 1) return String(most);
+  return [...new Set([Math.max(1, Math.round(least)), Math.round(most)])].join('–');
+}

@@ -1,0 +1,38 @@
+/** The short form of a report, for `lab test`: one line for each part, and few for scenarios. */
+import type { Lab } from '../lab/lab.ts';
+import type { PartResult, Report } from '../results/report.ts';
+import { chartLines } from './chart.ts';
+import { partLine, resultLines, type Style, totalLine } from './terminal.ts';
+
+/**
+ * Lists the scenarios of the first part that has not passed, as that is where the student works, and
+ * those that were chosen one by one.
+ */
+export function overviewLines(lab: Lab, report: Report, style: Style): string[] {
+  const results = report.parts.flatMap((part) => part.scenarios);
+  const [only] = results;
+  if (only !== undefined && results.length === 1 && report.parts.length === 1) {
+    // A failure repeats the line and the chart.
+    if (only.verdict !== 'passed') return [];
+    const chart = only.chart ? ['', ...chartLines(only.chart).map((line) => `  ${line}`)] : [];
+    return [...resultLines(only, style), ...chart];
+  }
+  const isWhole = ({ id, scenarios, verdict }: PartResult) =>
+    verdict === 'blocked' ||
+    scenarios.length === lab.parts.find((part) => part.id === id)?.scenarios.length;
+  const current = report.parts.find(({ verdict }) => verdict !== 'passed');
+  const lines = report.parts.flatMap((part) => {
+    const scenarios = part.scenarios.flatMap((result) => resultLines(result, style));
+    if (!isWhole(part)) return scenarios;
+    if (part === current) return [partLine(part, style), ...scenarios];
+    return partLine(part, style) + noteOn(part);
+  });
+  const hasTotal = report.parts.length > 1 && report.parts.every(isWhole);
+  return hasTotal ? [...lines, totalLine(report, style)] : lines;
+}
+
+function noteOn({ scenarios }: PartResult): string {
+  const notPassed = scenarios.filter(({ verdict }) => verdict !== 'passed');
+  if (notPassed.length > 0) return `   ${notPassed.length} of ${scenarios.length} did not pass`;
+  return scenarios.some(({ notes }) => notes !== undefined) ? '   measurements: --verbose' : '';
+}

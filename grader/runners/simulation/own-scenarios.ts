@@ -1,0 +1,74 @@
+/**
+ * Adds a student's own scenarios to a lab, as a last part without points. From then on they are run,
+ * replayed and drawn like any others. Only the student's own commands do this, never `lab grade`:
+ * the file is not sandboxed.
+ */
+import { readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import type { Cluster } from '../../cluster/interface.ts';
+import { RunEnded } from '../../cluster/run-hooks.ts';
+import { locateError } from '../../lab/compile-module.ts';
+import { asSimulated, type Lab, type SimulatedLab } from '../../lab/lab.ts';
+import { OWN_SCENARIOS_FILE, type OwnScenario } from '../../lab/own-scenario.ts';
+import type { Scenario } from '../../lab/scenario.ts';
+import { NodeProcessError } from '../../realm/node-process-error.ts';
+import { EventStorm } from '../../sim/simulation.ts';
+import { isTimeout } from './timeout.ts';
+
+/** The letters for the added part. The first that the lab does not use is taken. */
+const PART_IDS = [...'MNOPQSTUVWXYZ'];
+
+/** `file` is the compiled module. Its source map is beside it. */
+export async function withOwnScenarios<L extends Lab>(
+  anyLab: L,
+  file: string | undefined,
+): Promise<L | SimulatedLab> {
+  if (file === undefined) return anyLab;
+  const lab = asSimulated(anyLab);
+  const own: readonly OwnScenario[] = (await import(pathToFileURL(file).href)).default;
+  const partId = PART_IDS.find((id) => lab.parts.every((part) => part.id !== id)) ?? '';
+  // A lab chooses its invariants by scenario, so each own one has a scenario of the lab as a model.
+  const models = new Map<string, Scenario>();
+  const scenarios = own.map(({ part, nodes, seeds = 5, run, ...rest }, i): Scenario => {
+    const id = `${partId}${i + 1}`;
+    const model = (lab.parts.find(({ id }) => id === part) ?? lab.parts[0])?.scenarios[0];
+    if (model !== undefined) models.set(id, model);
+    return {
+      ...rest,
+      id,
+      points: 0,
+      nodes: nodes ?? model?.nodes ?? 1,
+      seeds: { test: seeds, grade: seeds },
+      lookAt: `is the code wrong, or the scenario? (${OWN_SCENARIOS_FILE})`,
+      run: (cluster) => runOwn(cluster, run, file),
+    };
+  });
+  return {
+    ...lab,
+    parts: [...lab.parts, { id: partId, title: 'Your scenarios', scenarios }],
+    invariants: (scenario) => lab.invariants(models.get(scenario.id) ?? scenario),
+  };
+}
+
+/** An exception in a lab's scenario is the grader's fault. In a student's, it is an assertion. */
+function runOwn(cluster: Cluster, run: (cluster: Cluster) => unknown, file: string): void {
+  try {
+    const result = run(cluster);
+    if (!(result instanceof Promise)) return;
+    result.catch(() => {});
+    throw new Error('run must not be async: time passes only in calls such as cluster.run(ms)');
+  } catch (error) {
+    const endsAnyRun = [RunEnded, EventStorm, NodeProcessError].some(
+      (type) => error instanceof type,
+    );
+    if (endsAnyRun || isTimeout(error)) throw error;
+    const location = locateError(error, { file, map: readFileSync(`${file}.map`, 'utf8') });
+    const message = error instanceof Error ? error.message : String(error);
+    cluster.fail({
+      kind: 'safety',
+      ruleId: 'own-scenario',
+      rule: 'Your scenario runs to its end',
+      evidence: `${location ?? OWN_SCENARIOS_FILE}: ${message.replaceAll(/\s+/g, ' ').trim()}`,
+    });
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * Finds the stubs of a submission: code that has a TODO in the skeleton, and has not changed since.
+ * Comments and spacing do not count, so it does not matter whether the student deleted the TODO.
+ */
+import type { AnyNode } from 'acorn';
+import { isFunction, pathsIn, scopeOf } from './syntax.ts';
+import { type Todo, todosInText } from './todos.ts';
+
+export interface Stub {
+  /** The function, such as `Client.put`. Absent if the whole file is unchanged. */
+  readonly name?: string;
+  readonly line: number;
+  /** The offset in the student's file at which the body of the function begins. */
+  readonly bodyStart?: number;
+  readonly todos: readonly Todo[];
+}
+
+/** The stubs in the student's version of a file. `isTypeScript` tells whether it has functions. */
+export function stubsIn(
+  { skeleton, source }: { readonly skeleton: string; readonly source: string },
+  { isTypeScript }: { readonly isTypeScript: boolean },
+): Stub[] {
+  const todos = todosInText(skeleton);
+  if (todos.length === 0) return [];
+  const originals = isTypeScript ? functionsIn(skeleton) : [];
+  const current = isTypeScript ? functionsIn(source) : [];
+  const ownerOf = ({ offset }: Todo) =>
+    originals.find(({ body }) => body.start <= offset && offset < body.end);
+  const stubs = originals.flatMap((original): Stub[] => {
+    const own = todos.filter((todo) => ownerOf(todo) === original);
+    const same = current.find(({ name, code }) => name === original.name && code === original.code);
+    if (own.length === 0 || same === undefined) return [];
+    const line = same.body.loc?.start.line ?? 1;
+    return [{ name: same.name, line, bodyStart: same.body.start + 1, todos: own }];
+  });
+  const outside = todos.filter((todo) => ownerOf(todo) === undefined);
+  const isUnchanged = codeOf(skeleton) === codeOf(source);
+  return isUnchanged
+    ? [...stubs, ...outside.map((todo) => ({ line: todo.line, todos: [todo] }))]
+    : stubs;
+}
+
+/** The functions and methods that have a block as their body, each before those nested in it. */
+function functionsIn(source: string): { name: string; body: AnyNode; code: string }[] {
+  try {
+    return pathsIn(source, () => false).flatMap((path) => {
+      const { node, parent } = path;
+      if (node.type !== 'BlockStatement' || !parent || !isFunction(parent.node)) return [];
+      return [
+        { name: scopeOf(path), body: node, code: codeOf(source.slice(node.start, node.end)) },
+      ];
+    });
+  } catch {
+    return []; // The bundler accepts some syntax that this parser does not.
+  }
+}
+
+/** Drops line comments and spaces. A `//` in a string goes too, but in both versions alike. */
+const codeOf = (text: string) => text.replaceAll(/(\/\/|\\\*).*|\s+/g, '');

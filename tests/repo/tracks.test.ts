@@ -1,0 +1,38 @@
+/** Each track can be walked in its order. */
+import { describe, expect, test } from 'vitest';
+import { course } from '../../grader/lab/catalog.ts';
+import { SYLLABUS } from '../../grader/lab/syllabus.ts';
+import { hoursOf, loadStep, prerequisitesOf, tracks } from '../../grader/lab/tracks.ts';
+
+const slugs = course.map(({ slug }) => slug);
+
+test('a lab builds only on labs that come before it', async () => {
+  const named = Object.entries(SYLLABUS.buildsOn ?? {}).flat(2);
+  expect(named.filter((slug) => !slugs.includes(slug))).toEqual([]);
+  for (const [i, { load }] of course.entries())
+    expect(slugs.slice(0, i)).toEqual(expect.arrayContaining(prerequisitesOf(await load())));
+});
+
+test('no track names a lab that is missing', () => expect(tracks).toEqual(SYLLABUS.tracks));
+
+describe.each(tracks)('$name', ({ steps }) => {
+  test('has the parts that it names, and all that these need', async () => {
+    for (const [i, step] of steps.entries()) {
+      const { lab, parts } = await loadStep(step);
+      const ids = parts.map(({ id }) => id);
+      expect(ids).toEqual(step.parts ?? ids);
+      expect(ids).toEqual(expect.arrayContaining(parts.flatMap(({ needs = [] }) => needs)));
+      const earlier = steps.slice(0, i).map((other) => other.lab);
+      expect(earlier).toEqual(expect.arrayContaining(prerequisitesOf(lab)));
+    }
+  });
+});
+
+test('hours add up, and a part takes its share of the points', async () => {
+  const { lab, parts } = await loadStep({ lab: 'payments' });
+  const [part] = parts;
+  if (part === undefined) throw new Error('payments has no part');
+  const half = { lab: { ...lab, hours: '4–8', parts: [part, part] }, parts: [part] };
+  expect(hoursOf([{ lab, parts }])).toBe('0.25');
+  expect(hoursOf([half, { lab: { ...lab, hours: '3' }, parts }])).toBe('5–7');
+});
