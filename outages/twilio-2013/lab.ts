@@ -4,13 +4,16 @@
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { RANDOM_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
+import { clauses } from './checks/clauses.ts';
+import { ENVELOPE, NODES } from './checks/envelope.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { BillingContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
   answersLost,
   chargesLate,
+  faultsReturn,
   gatewayIsSilent,
   normalOperation,
   restartsBetweenSteps,
@@ -21,9 +24,8 @@ import {
   survives,
   workersCrash,
 } from './scenarios/f-fix.ts';
+import { anyFaults, hunts } from './scenarios/h-swarm.ts';
 import { chargesAgain, staysCharged } from './scenarios/r-reproduce.ts';
-
-const NODES = { j: 1, w: 3, s: 1, g: 1 };
 
 export default defineOutage<BillingContract>({
   slug: 'twilio-2013',
@@ -54,6 +56,9 @@ export default defineOutage<BillingContract>({
   },
   peers: { j: ['w'], w: ['s', 'g'], s: [], g: [], o: [] },
   outputFormatters,
+  clauses,
+  envelope: ENVELOPE,
+  hunts,
   hours: '2–4',
   explain: { points: 20, questions },
   reproduce: [
@@ -78,7 +83,7 @@ export default defineOutage<BillingContract>({
     {
       id: 'F1',
       title: 'a store that comes back empty and read-only costs nobody anything',
-      points: 7,
+      points: 6,
       nodes: NODES,
       lookAt: 'what may be believed of a store that cannot be written?',
       run: survives(restartsEmpty),
@@ -94,7 +99,7 @@ export default defineOutage<BillingContract>({
     {
       id: 'F3',
       title: 'when answers of the gateway are lost, nobody is charged twice',
-      points: 6,
+      points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'what has happened when no answer comes?',
@@ -112,7 +117,7 @@ export default defineOutage<BillingContract>({
     {
       id: 'F5',
       title: 'a worker that is killed between two steps forgets nothing that matters',
-      points: 6,
+      points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'what does the next life of this worker know?',
@@ -130,7 +135,7 @@ export default defineOutage<BillingContract>({
     {
       id: 'F7',
       title: 'after the store was out of reach, everybody is recharged; then the restart',
-      points: 5,
+      points: 4,
       nodes: NODES,
       lookAt: 'who notices that an account has been low for two minutes?',
       run: storeUnreachable,
@@ -160,6 +165,23 @@ export default defineOutage<BillingContract>({
       seeds: SCRIPTED_SEEDS,
       lookAt: 'which step relies on the store being as it was at the step before?',
       run: survives(restartsBetweenSteps),
+    },
+    {
+      id: 'F11',
+      title: 'a fault that returns, or lasts, costs no more than the first',
+      points: 2,
+      nodes: NODES,
+      seeds: RANDOM_SEEDS,
+      lookAt: 'what does your code still remember of an earlier fault?',
+      run: faultsReturn,
+    },
+    {
+      id: 'F12',
+      title: 'faults that come together cost nobody anything',
+      points: 2,
+      seeds: SWARM_SEEDS,
+      lookAt: 'which of the faults in the story does your code not expect?',
+      ...anyFaults,
     },
   ],
 });

@@ -377,4 +377,38 @@ export default defineMutants([
       },
     ],
   },
+  mutate('waits-ever-longer', {
+    bug: 'The deduction is tried until the store answers, with a pause that doubles without a limit.',
+    killedBy: 'F11',
+    find: DEDUCT,
+    replace: `let balance;\nfor (let pauseMs = 100; balance === undefined; pauseMs *= 2) {\nbalance = await this.#billing.add(account, -amount, id).catch((error) => {\nif (error.name !== 'RpcError') throw error;\nreturn new Promise((resolve) => setTimeout(resolve, pauseMs));\n});\n}`,
+  }),
+  mutate('no-list-means-charged', {
+    bug: 'The gateway is asked whether this usage was charged before, and no answer counts as yes.',
+    killedBy: 'F11',
+    find: CHARGE,
+    replace: `const known = await this.#billing.charges(account).catch(() => [{ key: id }]);\nif (!known.some(({ key }) => key === id)) ${CHARGE}`,
+  }),
+  {
+    name: 'credit-owed-in-memory',
+    bug: 'A credit that the store refuses is noted in memory for the next usage, and lost in a crash.',
+    killedBy: 'F12',
+    edit: [
+      {
+        file: 'recharge.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #owed = new Map<string, string>();`,
+      },
+      {
+        file: 'recharge.ts',
+        find: DEDUCT,
+        replace: `const owed = this.#owed.get(account);\nif (owed) await this.#billing.add(account, RECHARGE, 'recharge-' + owed);\nthis.#owed.delete(account);\n${DEDUCT}`,
+      },
+      {
+        file: 'recharge.ts',
+        find: CREDIT,
+        replace: `try {\n${CREDIT}\n} catch (error) {\nif (error.name !== 'ReadOnlyError') throw error;\nthis.#owed.set(account, id);\n}`,
+      },
+    ],
+  },
 ]);

@@ -53,6 +53,43 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'strict',
+    what: 'The reference, which throws when the grader breaks a promise about usages.',
+    edit: [
+      edit(
+        'async used(',
+        `readonly #busy = new Set<string>();
+  readonly #last = new Map<string, Usage>();
+  readonly #passed = new Set<string>();
+
+  async used(usage: Usage): Promise<void> {
+    const { id, account, amount } = usage;
+    const last = this.#last.get(account);
+    if (![1, 2, 3].includes(amount)) throw new Error('a usage of ' + amount);
+    if (this.#busy.has(account)) throw new Error('two usages of ' + account + ' at once');
+    if (this.#passed.has(id)) throw new Error(id + ' comes again after a later usage');
+    if (last?.id === id && last.amount !== amount) throw new Error(id + ' has changed');
+    if (last !== undefined && last.id !== id) this.#passed.add(last.id);
+    this.#last.set(account, usage);
+    this.#busy.add(account);
+    await this.#price(usage).finally(() => this.#busy.delete(account));
+  }
+
+  async #price(`,
+      ),
+    ],
+  },
+  {
+    name: 'backs-off',
+    what: 'The deduction is tried until the store answers, with a pause that doubles up to 30 s.',
+    edit: [
+      edit(
+        DEDUCT,
+        'let balance;\nfor (let pauseMs = 100; balance === undefined; pauseMs = Math.min(2 * pauseMs, 30_000))\nbalance = await this.#billing.add(account, -amount, id).catch(() => new Promise((resolve) => setTimeout(resolve, pauseMs)));',
+      ),
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: recharges first and early, with numbered charges.',
     edit: fromIndependent('recharge.ts'),

@@ -2,14 +2,16 @@
  * The grader's own ledger: what customers use, what their cards were charged, and their true
  * balances, whatever the store says. No measurement relies on what the student's code reports.
  */
-import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import { type Emitted, nodesOfKind } from 'faultlab';
 import { type Disturbance, RECHARGE, THRESHOLD } from '../contract.ts';
-import type { BillingContract } from './types.ts';
+import type { BillingCluster, BillingContract } from './types.ts';
 
 const JOURNAL = 'j1';
 const STORE = 's1';
 const GATEWAY = 'g1';
 const ACCOUNTS = 60;
+/** A run costs in proportion to its accounts, so long and frequent runs have fewer. */
+export const FEW_ACCOUNTS = 12;
 /** The mean time between two usages of an account. Each costs 2 on average, so 50 in 100 s. */
 const USED_EVERY_MS = 4000;
 /** An account whose true balance is above this must not be charged. */
@@ -23,7 +25,22 @@ export interface Account {
   /** The sums of what the store has deducted, and of what it has added. */
   deducted: number;
   added: number;
+  /** The sum of the usages that the workers have called done. */
+  priced: number;
+  /** Since when each usage has ended with wrong sums in the store. */
+  divergedAtMs: number | undefined;
 }
+
+export interface LedgerOptions {
+  /** @default 60 */
+  readonly accounts?: number;
+  /** @default 59, the most that a recharge leaves */
+  readonly openingBalanceMax?: number;
+}
+
+/** The ledger of this run. The first call starts the workload, and only its options count. */
+export const ledgerOf = (cluster: BillingCluster, options: LedgerOptions = {}) =>
+  cluster.state('ledger', () => new TrueLedger(cluster, options));
 
 /** A charge to an account whose balance was high enough. */
 interface Overcharge {
@@ -41,35 +58,47 @@ interface Overcharge {
 
 export class TrueLedger {
   readonly workers: readonly string[];
-  readonly #cluster: Cluster<BillingContract>;
+  /** When the store's last wrong configuration is corrected. */
+  misconfiguredUntilMs = 0;
+  /** A fault that waits for the next charge. */
+  atNextCharge: (() => void) | undefined;
+  readonly #cluster: BillingCluster;
   readonly #accounts = new Map<string, Account>();
   readonly #chargedAtMs = new Map<string, number>();
+  readonly #unpricedAmounts = new Map<string, number>();
   readonly #overcharges: Overcharge[] = [];
   #usageCount = 0;
-  #priced = 0;
   #refusedWrites = 0;
   #otherCause: string | undefined;
   #isWorkloadRunning = true;
   #isStoreWrong = false;
 
-  constructor(cluster: Cluster<BillingContract>) {
+  constructor(cluster: BillingCluster, options: LedgerOptions = {}) {
+    const { accounts = ACCOUNTS, openingBalanceMax = THRESHOLD + RECHARGE - 1 } = options;
     this.#cluster = cluster;
     this.workers = nodesOfKind(cluster, 'w');
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
-      { name: 'usage priced', unit: '/s', of: 'count', read: () => this.#priced },
+      {
+        name: 'usage priced',
+        unit: '/s',
+        of: 'count',
+        read: () => this.#usageCount - this.pendingUsages,
+      },
       { name: '… waiting', unit: '', of: 'level', read: () => this.pendingUsages },
       { name: 'charges', unit: '/s', of: 'count', read: () => this.charges },
       { name: 'overcharged', unit: '%', of: 'level', read: () => 100 * this.overchargedShare },
     ]);
-    for (let i = 1; i <= ACCOUNTS; i++) {
+    for (let i = 1; i <= accounts; i++) {
       const account = {
         name: `a${i}`,
-        trueBalance: cluster.draw.int(THRESHOLD, 59),
+        trueBalance: cluster.draw.int(THRESHOLD, openingBalanceMax),
         charges: 0,
         used: 0,
         deducted: 0,
         added: 0,
+        priced: 0,
+        divergedAtMs: undefined,
       };
       this.#accounts.set(account.name, account);
       this.#scheduleUsage(account);
@@ -89,7 +118,7 @@ export class TrueLedger {
 
   /** Usages that are not priced yet. */
   get pendingUsages(): number {
-    return this.#usageCount - this.#priced;
+    return this.#unpricedAmounts.size;
   }
 
   get usageCount(): number {
@@ -103,7 +132,7 @@ export class TrueLedger {
 
   /** The share of the accounts that have paid for something they do not need yet, 0 … 1. */
   get overchargedShare(): number {
-    return this.overchargedAccounts(1).length / ACCOUNTS;
+    return this.overchargedAccounts(1).length / this.#accounts.size;
   }
 
   /** The charges that should not have been made, in order of time. */
@@ -187,7 +216,11 @@ export class TrueLedger {
     );
     cluster.invoke(STORE, 'restart', loads, writable);
     this.#isStoreWrong = loads !== 'file';
+    const untilMs = cluster.nowMs + forMs;
+    this.misconfiguredUntilMs = untilMs;
     cluster.after(forMs, () => {
+      // A later restart has brought a configuration of its own.
+      if (this.misconfiguredUntilMs !== untilMs) return;
       cluster.markChart(`${STORE} restarts with the right configuration`);
       cluster.invoke(STORE, 'restart', 'file', true);
       this.#isStoreWrong = false;
@@ -216,19 +249,30 @@ export class TrueLedger {
       account.trueBalance -= amount;
       account.used += amount;
       const usage = { id: `u${++this.#usageCount}`, account: account.name, amount };
+      this.#unpricedAmounts.set(usage.id, amount);
       this.#cluster.invoke(JOURNAL, 'record', usage);
       this.#scheduleUsage(account);
     });
   }
 
+  #onPriced(account: Account, usage: string): void {
+    account.priced += this.#unpricedAmounts.get(usage) ?? 0;
+    this.#unpricedAmounts.delete(usage);
+    const { deducted, priced, added, charges } = account;
+    if (deducted === priced && added === charges * RECHARGE) account.divergedAtMs = undefined;
+    else account.divergedAtMs ??= this.#cluster.nowMs;
+  }
+
   #onEmit(...[, name, value]: Emitted<BillingContract>): void {
-    if (name === 'priced') this.#priced++;
     if (name === 'refused') this.#refusedWrites++;
     const account = this.#accounts.get(value.account);
     if (account === undefined) return;
+    if (name === 'priced') this.#onPriced(account, value.usage);
     if (name === 'added')
       account[value.amount < 0 ? 'deducted' : 'added'] += Math.abs(value.amount);
     if (name !== 'charged') return;
+    if (this.atNextCharge !== undefined) this.#cluster.after(0, this.atNextCharge);
+    this.atNextCharge = undefined;
     const atMs = this.#cluster.nowMs;
     const { trueBalance } = account;
     const previousChargeAtMs = this.#chargedAtMs.get(value.account);

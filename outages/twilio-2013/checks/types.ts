@@ -1,4 +1,5 @@
 /** The types of the outage's nodes, as scenarios see them. */
+import type { Cluster } from 'faultlab';
 import type { BillingRpcs, GatewayOutputs, JournalOutputs, StoreOutputs } from '../contract.ts';
 import type { Journal } from '../skeleton/system/journal.ts';
 import type { BalanceStore } from '../skeleton/system/store.ts';
@@ -8,3 +9,5 @@ export interface BillingContract {
   rpcs: BillingRpcs;
   outputs: JournalOutputs & StoreOutputs & GatewayOutputs;
 }
+
+export type BillingCluster = Cluster<BillingContract>;

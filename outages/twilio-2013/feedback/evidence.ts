@@ -15,14 +15,15 @@ export const describeSums = ({ used, deducted, charges, added }: Account) =>
 /** Chooses the question that points at the billing step whose total is wrong. */
 export function askAboutSums(
   cluster: Cluster,
-  { name, used, deducted, charges, added }: Account,
+  { name, used, priced, deducted, charges, added }: Account,
 ): string {
   const paid = charges * RECHARGE;
   if (added > paid)
     return askAboutUnpaidCredit(cluster, name) ?? 'when is money added without a new charge?';
   if (added < paid) return 'how can a usage end with the card charged, and nothing added?';
   if (deducted > used) return 'how does the store know that it has deducted this usage before?';
-  if (deducted < used) return 'what becomes of a usage whose first try has failed?';
+  if (deducted < priced) return 'what becomes of a usage whose first try has failed?';
+  if (priced < used) return 'usage of this account is not done yet: what does it wait for?';
   return 'the store knows that this account is low: what keeps a worker from charging it?';
 }
 
@@ -59,19 +60,6 @@ export const callsAbout = (cluster: Cluster, account: string, untilMs: number) =
     rowsMax: ROWS_MAX,
   });
 
-/**
- * The calls around the point at which the sums diverged, which is long before it shows: a charge if
- * the credits are wrong, or else a failed call.
- */
-export function callsAtDivergence(
-  cluster: Cluster,
-  { name, used, deducted, charges, added }: Account,
-): string[] {
-  const calls = callsOf(cluster).filter(({ args }) => accountIn(args) === name);
-  const index = calls.findLastIndex(({ method, reply }) => {
-    if (added !== charges * RECHARGE) return method === 'charge';
-    return used !== deducted && (reply === undefined || 'refused' in Object(reply.body));
-  });
-  const last = index < 0 ? undefined : calls[index + ROWS_MAX / 2];
-  return callsAbout(cluster, name, last?.atMs ?? cluster.nowMs);
-}
+/** The calls up to the first usage that ended with wrong sums, which is long before it shows. */
+export const callsAtDivergence = (cluster: Cluster, { name, divergedAtMs }: Account): string[] =>
+  callsAbout(cluster, name, divergedAtMs ?? cluster.nowMs);

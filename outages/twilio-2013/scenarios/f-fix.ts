@@ -3,51 +3,49 @@
  * between two steps. Nobody pays too early, everybody is recharged in time, and in the end the
  * store is right.
  */
-import type { Cluster, WireMessage } from 'faultlab';
+import type { WireMessage } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { CHARGEABLE_BALANCE_MAX, TrueLedger } from '../checks/ledger.ts';
-import type { BillingContract } from '../checks/types.ts';
-import { askAboutSums, callsAbout, callsAtDivergence, describeSums } from '../feedback/evidence.ts';
+import { expectFinalBalances, expectRecovery, runNormally, watchCharges } from '../checks/books.ts';
+import { DELAY_MAX_MS, FAULT_MS, isBillingMessage } from '../checks/envelope.ts';
+import { FEW_ACCOUNTS, type LedgerOptions, ledgerOf, type TrueLedger } from '../checks/ledger.ts';
+import type { BillingCluster } from '../checks/types.ts';
 
 const WARM_UP_MS = 60_000;
-const FAULT_MS = 120_000;
-/** This long after a fault, everybody who needs it has been recharged. */
-const RECOVERY_DEADLINE_MS = 60_000;
-const OBSERVE_AFTER_MS = 60_000;
-const SETTLE_MS = 30_000;
 const QUIET_MS = 240_000;
+/** A pause that doubles without a limit outlasts a cut of this length by over a minute. */
+const LONG_CUT_MS = 330_000;
 /** The shares of one kind of message that are lost or delayed, in the scenarios about it. */
 const LOST_SHARE = 0.3;
 const SLOW_SHARE = 0.2;
-const DELAY_MAX_MS = 30_000;
+
+/** Begins a fault that is over within `FAULT_MS`. */
+type Fault = (cluster: BillingCluster, ledger: TrueLedger) => void;
 
 /** Injects a fault of two minutes, and checks all that must hold during and after it. */
-export function survives(fault: (cluster: Cluster<BillingContract>, ledger: TrueLedger) => void) {
-  return (cluster: Cluster<BillingContract>): void => {
-    const ledger = new TrueLedger(cluster);
-    runChecked(cluster, ledger, WARM_UP_MS);
-    runFault(cluster, ledger, fault);
-    expectFinalBalances(cluster, ledger);
+export function survives(fault: Fault) {
+  return (cluster: BillingCluster): void => {
+    warmUp(cluster);
+    runFault(cluster, fault);
+    expectFinalBalances(cluster);
   };
 }
 
 /** The documented fault: the store comes back empty, and cannot be written. */
-export function restartsEmpty(_cluster: Cluster<BillingContract>, ledger: TrueLedger): void {
+export function restartsEmpty(_cluster: BillingCluster, ledger: TrueLedger): void {
   ledger.misconfigureStore('nothing', false, FAULT_MS);
 }
 
 /** The store comes back read-only with balances that are 90 s old, so none of them is 0. */
-export function restartsWithStaleData(cluster: Cluster<BillingContract>): void {
-  const ledger = new TrueLedger(cluster);
-  runChecked(cluster, ledger, WARM_UP_MS);
+export function restartsWithStaleData(cluster: BillingCluster): void {
+  const ledger = warmUp(cluster);
   ledger.dumpStore();
-  runChecked(cluster, ledger, 90_000);
-  runFault(cluster, ledger, () => ledger.misconfigureStore('dump', false, FAULT_MS));
-  expectFinalBalances(cluster, ledger);
+  runNormally(cluster, 90_000);
+  runFault(cluster, () => ledger.misconfigureStore('dump', false, FAULT_MS));
+  expectFinalBalances(cluster);
 }
 
 /** Some answers of the gateway are lost: the worker does not know whether a card was charged. */
-export function answersLost(cluster: Cluster<BillingContract>): void {
+export function answersLost(cluster: BillingCluster): void {
   cluster.markChart(`${LOST_SHARE * 100} % of the answers to requests to charge are lost`);
   const isTarget = (message: WireMessage) =>
     message.kind === 'reply' && message.method === 'charge' && cluster.draw.chance(LOST_SHARE);
@@ -59,7 +57,7 @@ export function answersLost(cluster: Cluster<BillingContract>): void {
  * The store is slow: it adds everything it is asked to, but some of it when nobody is waiting any
  * more.
  */
-export function storeIsSlow(cluster: Cluster<BillingContract>): void {
+export function storeIsSlow(cluster: BillingCluster): void {
   cluster.markChart(
     `${SLOW_SHARE * 100} % of the requests to add are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
@@ -72,7 +70,7 @@ export function storeIsSlow(cluster: Cluster<BillingContract>): void {
 }
 
 /** Some requests to charge reach the gateway long after the worker has stopped waiting. */
-export function chargesLate(cluster: Cluster<BillingContract>): void {
+export function chargesLate(cluster: BillingCluster): void {
   cluster.markChart(
     `${LOST_SHARE * 100} % of the requests to charge a card are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
@@ -85,7 +83,7 @@ export function chargesLate(cluster: Cluster<BillingContract>): void {
 }
 
 /** Workers are killed while an answer is on its way to them. */
-export function workersCrash(cluster: Cluster<BillingContract>): void {
+export function workersCrash(cluster: BillingCluster): void {
   cluster.markChart('workers are killed when an answer is on its way to them');
   const chances: Readonly<Record<string, number>> = { charge: LOST_SHARE, charges: 0.1, add: 0.01 };
   cluster.filter(({ kind, method, to }) => {
@@ -102,16 +100,15 @@ export function workersCrash(cluster: Cluster<BillingContract>): void {
  * The store cannot be reached at all, as in any network failure. Afterwards it restarts empty and
  * read-only.
  */
-export function storeUnreachable(cluster: Cluster<BillingContract>): void {
-  const ledger = new TrueLedger(cluster);
-  runChecked(cluster, ledger, WARM_UP_MS);
-  runFault(cluster, ledger, () => ledger.cutStore(FAULT_MS));
-  runFault(cluster, ledger, restartsEmpty);
-  expectFinalBalances(cluster, ledger);
+export function storeUnreachable(cluster: BillingCluster): void {
+  const ledger = warmUp(cluster);
+  runFault(cluster, () => ledger.cutStore(FAULT_MS));
+  runFault(cluster, restartsEmpty);
+  expectFinalBalances(cluster);
 }
 
 /** For one minute a missing answer means that nothing was charged, and for another that it was. */
-export function gatewayIsSilent(cluster: Cluster<BillingContract>): void {
+export function gatewayIsSilent(cluster: BillingCluster): void {
   const lose = (lost: WireMessage['kind'], description: string) => {
     cluster.markChart(description);
     cluster.filter(({ kind, method }) =>
@@ -129,7 +126,7 @@ export function gatewayIsSilent(cluster: Cluster<BillingContract>): void {
  * The store restarts while an answer is in flight, so that its state changes between two steps of a
  * worker.
  */
-export function restartsBetweenSteps(cluster: Cluster<BillingContract>, ledger: TrueLedger): void {
+export function restartsBetweenSteps(cluster: BillingCluster, ledger: TrueLedger): void {
   const [everyMs, forMs] = [15_000, 3000];
   let restarts = 0;
   let notBeforeMs = 0;
@@ -148,9 +145,9 @@ export function restartsBetweenSteps(cluster: Cluster<BillingContract>, ledger: 
  * In normal operation cards are charged in time, with few requests. The scenario then restarts the
  * store.
  */
-export function normalOperation(cluster: Cluster<BillingContract>): void {
-  const ledger = new TrueLedger(cluster);
-  runChecked(cluster, ledger, QUIET_MS);
+export function normalOperation(cluster: BillingCluster): void {
+  const ledger = warmUp(cluster);
+  runNormally(cluster, QUIET_MS - WARM_UP_MS);
   const toGateway = cluster.count('requests', 'charge') + cluster.count('requests', 'charges');
   const perCharge = toGateway / Math.max(1, ledger.charges);
   const toStore = cluster.count('requests', 'balance') + cluster.count('requests', 'add');
@@ -160,97 +157,59 @@ export function normalOperation(cluster: Cluster<BillingContract>): void {
   );
   cluster.expect(perCharge <= 3 && perUsage <= 5, {
     ruleId: 'too-many-requests',
-    rule: 'In normal operation there are at most 5 requests to the store per usage, and 3 to the gateway per charge (handout, The limits)',
+    rule: 'In normal operation there are at most 5 requests to the store per usage, and 3 to the gateway per charge (handout, The contract)',
     evidence: `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge (${toGateway} for ${ledger.charges})`,
     lookAt: 'what does your repair ask for when nothing is wrong?',
   });
-  runFault(cluster, ledger, restartsEmpty);
-  expectFinalBalances(cluster, ledger);
+  runFault(cluster, restartsEmpty);
+  expectFinalBalances(cluster);
 }
 
-function runFault(
-  cluster: Cluster<BillingContract>,
-  ledger: TrueLedger,
-  fault: (cluster: Cluster<BillingContract>, ledger: TrueLedger) => void,
-): void {
-  fault(cluster, ledger);
-  runChecked(cluster, ledger, FAULT_MS + RECOVERY_DEADLINE_MS, { mayBeOverdrawn: true });
-  runChecked(cluster, ledger, OBSERVE_AFTER_MS);
-}
-
-/**
- * Lets time pass; checks every second that nobody pays too early and everybody is recharged in
- * time.
- */
-function runChecked(
-  cluster: Cluster<BillingContract>,
-  ledger: TrueLedger,
-  ms: number,
-  { mayBeOverdrawn = false } = {},
-): void {
-  const untilMs = cluster.nowMs + ms;
-  while (cluster.nowMs < untilMs) {
-    cluster.run(1000);
-    expectNotOvercharged(cluster, ledger);
-    if (mayBeOverdrawn) continue;
-    const [first, ...more] = ledger.overdrawn;
-    if (first === undefined) continue;
-    cluster.fail({
-      kind: 'liveness',
-      ruleId: 'not-recharged',
-      rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after a fault onwards (handout, The limits)`,
-      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.trueBalance} left: ${describeSums(first)}; ${more.length} others are below 0, ${ledger.pendingUsages} usages wait`,
-      lookAt: askAboutSums(cluster, first),
-      picture: callsAtDivergence(cluster, first),
-    });
-  }
-}
-
-function expectNotOvercharged(cluster: Cluster<BillingContract>, ledger: TrueLedger): void {
-  const [first] = ledger.overcharges;
-  if (first === undefined) return;
-  const { account, trueBalance, by, charge, atMs, previousChargeAtMs, uncredited, isStoreWrong } =
-    first;
-  const before =
-    previousChargeAtMs === undefined
-      ? 'its first charge'
-      : `the one before was at ${formatRoundedSeconds(previousChargeAtMs)}`;
-  cluster.fail({
-    kind: 'safety',
-    ruleId: 'overcharge',
-    rule: `A card is charged only when its account has ${CHARGEABLE_BALANCE_MAX} or less left (handout, The limits)`,
-    evidence: `${by} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${trueBalance} left; ${before}${uncredited > 0 ? ', and the store has not added it' : ''}`,
-    lookAt:
-      uncredited > 0
-        ? 'why was the charge before not added, and how would the gateway know that this one is the same?'
-        : isStoreWrong
-          ? 'who says that this account is low, and how far can it be trusted?'
-          : 'when was this charge requested, and how would the gateway know that it is no longer due?',
-    picture: callsAbout(cluster, account, atMs),
+/** Any request to the store or the gateway, and any answer, is lost or late. */
+function anyStepFails(cluster: BillingCluster): void {
+  const { draw } = cluster;
+  cluster.markChart('any request to the store or the gateway, and any answer, may be lost or late');
+  cluster.filter((message) => {
+    if (!isBillingMessage(message) || !draw.chance(LOST_SHARE)) return undefined;
+    return draw.chance(0.5) ? 'drop' : draw.pick([DELAY_MAX_MS, draw.real(1, DELAY_MAX_MS)]);
   });
+  cluster.after(FAULT_MS - DELAY_MAX_MS, () => cluster.filter(undefined));
 }
 
-/** Ends the workload, and checks that the store has every true balance. */
-function expectFinalBalances(cluster: Cluster<BillingContract>, ledger: TrueLedger): void {
-  ledger.stopUsage();
-  cluster.run(SETTLE_MS);
-  expectNotOvercharged(cluster, ledger);
-  cluster.expect(ledger.pendingUsages === 0, {
-    kind: 'liveness',
-    ruleId: 'not-priced',
-    rule: `All usage has been priced ${formatRoundedSeconds(SETTLE_MS)} after the last of it (handout, The limits)`,
-    evidence: `${ledger.pendingUsages} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, ${formatRoundedSeconds(SETTLE_MS)} after the last one`,
-    lookAt: 'how does a usage that is handed out again end?',
+/** Workers are killed while they wait for a gateway whose answers are lost. */
+function crashesWhileInDoubt(cluster: BillingCluster): void {
+  cluster.markChart('answers of the gateway are lost, and workers are killed before the next try');
+  cluster.filter(({ kind, method, to }) => {
+    if (kind !== 'reply' || method !== 'charge' || cluster.draw.chance(0.5)) return undefined;
+    const afterMs = cluster.draw.real(0, 8000);
+    cluster.after(afterMs, () => cluster.crash(to));
+    cluster.after(afterMs + 100, () => cluster.restart(to));
+    return 'drop';
   });
-  const [first, ...more] = ledger.wrongBalances;
-  if (first !== undefined)
-    cluster.fail({
-      kind: 'safety',
-      ruleId: 'wrong-balance',
-      rule: 'In the end the store says what each account has paid and not used (handout, The limits)',
-      evidence: `${first.name} has ${first.trueBalance} left, and the store says ${first.storedBalance}: ${describeSums(first)}; ${more.length} other balances are wrong`,
-      lookAt: askAboutSums(cluster, first),
-      picture: callsAtDivergence(cluster, first),
-    });
-  cluster.sometimes('cards were charged', ledger.charges > ledger.accounts.length);
+  cluster.after(FAULT_MS - 10_000, () => cluster.filter(undefined));
+}
+
+/** One life of the workers sees fault after fault, so whatever they count or remember adds up. */
+export function faultsReturn(cluster: BillingCluster): void {
+  const ledger = warmUp(cluster, { accounts: FEW_ACCOUNTS });
+  for (const fault of [restartsEmpty, anyStepFails, restartsBetweenSteps, anyStepFails])
+    runFault(cluster, fault);
+  ledger.cutStore(LONG_CUT_MS);
+  cluster.run(LONG_CUT_MS);
+  expectRecovery(cluster);
+  for (const fault of [restartsEmpty, crashesWhileInDoubt]) runFault(cluster, fault);
+  expectFinalBalances(cluster);
+}
+
+function warmUp(cluster: BillingCluster, options?: LedgerOptions): TrueLedger {
+  const ledger = ledgerOf(cluster, options);
+  watchCharges(cluster);
+  runNormally(cluster, WARM_UP_MS);
+  return ledger;
+}
+
+function runFault(cluster: BillingCluster, fault: Fault): void {
+  fault(cluster, ledgerOf(cluster));
+  cluster.run(FAULT_MS);
+  expectRecovery(cluster);
 }

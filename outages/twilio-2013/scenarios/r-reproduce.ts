@@ -2,11 +2,11 @@
  * Part R: the trigger. Cards can be charged twice in many ways. In this one the workers trust a
  * store that answers wrongly, and every customer pays for the same usage again and again.
  */
-import type { Cluster, TriggerBudget } from 'faultlab';
+import type { TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { scheduleTrigger } from '../../../labs/kit/outages.ts';
 import { TrueLedger } from '../checks/ledger.ts';
-import type { BillingContract } from '../checks/types.ts';
+import type { BillingCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
 const TIMES = { atMs: [60_000, 90_000], forMs: [0, 120_000] } as const;
@@ -26,7 +26,7 @@ const EXTRA_CHARGES_MIN = 5;
 const OBSERVED_MS = 110_000;
 
 /** Runs until the trigger is over, and checks that most accounts were overcharged. */
-function runTrigger(cluster: Cluster<BillingContract>): { ledger: TrueLedger; before: Counts } {
+function runTrigger(cluster: BillingCluster): { ledger: TrueLedger; before: Counts } {
   const ledger = new TrueLedger(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
     ledger.injectFault(event),
@@ -38,11 +38,17 @@ function runTrigger(cluster: Cluster<BillingContract>): { ledger: TrueLedger; be
   const before = { ...countsOf(ledger), atMs: cluster.nowMs };
   cluster.run(Math.max(...events.map((event) => event.atMs + event.forMs)) - cluster.nowMs);
   const overcharged = ledger.overchargedAccounts(EXTRA_CHARGES_MIN);
+  cluster.expect(overcharged.length === 0 || ledger.otherCause === undefined, {
+    ruleId: 'other-cause',
+    rule: 'The store was there, and nothing failed but its configuration (handout, The contract)',
+    evidence: `accounts were charged too often, but ${ledger.otherCause}`,
+    lookAt: 'what was wrong with the store although it answered?',
+  });
   const share = overcharged.length / ledger.accounts.length;
   const worst = [...ledger.accounts].sort((a, b) => b.trueBalance - a.trueBalance)[0];
   cluster.expect(share >= AFFECTED_SHARE_MIN, {
     ruleId: 'not-everybody',
-    rule: `${percent(AFFECTED_SHARE_MIN)} of the accounts have been charged at least ${EXTRA_CHARGES_MIN} times too many (handout, Part R)`,
+    rule: `${percent(AFFECTED_SHARE_MIN)} of the accounts have been charged at least ${EXTRA_CHARGES_MIN} times too many (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} that is true of ${overcharged.length} of ${ledger.accounts.length} accounts; ${worst?.name} has paid furthest ahead, and has ${worst?.trueBalance} left; since the trigger there were ${ledger.charges - before.charges} charges and ${ledger.refusedWrites - before.refusedWrites} refused writes`,
     lookAt: 'who is charged, and after whose answer? What would make it every account?',
   });
@@ -62,35 +68,29 @@ const countsOf = ({ charges, refusedWrites, pendingUsages }: TrueLedger) => ({
   pendingUsages,
 });
 
-export function chargesAgain(cluster: Cluster<BillingContract>): void {
+export function chargesAgain(cluster: BillingCluster): void {
   const { ledger, before } = runTrigger(cluster);
   const charges = ledger.charges - before.charges;
   const refused = ledger.refusedWrites - before.refusedWrites;
   cluster.reportMetric(
     `${charges} charges in ${formatRoundedSeconds(cluster.nowMs - before.atMs)}, ${refused} writes refused; ${ledger.pendingUsages} usages wait`,
   );
-  cluster.expect(ledger.otherCause === undefined, {
-    ruleId: 'other-cause',
-    rule: 'The store was there, and nothing failed but its configuration (handout, Part R)',
-    evidence: `accounts were charged too often, but ${ledger.otherCause}`,
-    lookAt: 'what was wrong with the store although it answered?',
-  });
   cluster.expect(refused >= 0.9 * charges, {
     ruleId: 'not-refused',
-    rule: 'Each charge is followed by a write that the store refuses (handout, Part R)',
+    rule: 'Each charge is followed by a write that the store refuses (handout, The contract)',
     evidence: `${charges} charges, and ${refused} refused writes`,
     lookAt: 'why does the worker get no further after a charge?',
   });
   cluster.expect(ledger.pendingUsages >= ledger.accounts.length, {
     ruleId: 'gets-on',
-    rule: 'Meanwhile no usage is priced: each account is charged for its first one, again and again (handout, Part R)',
+    rule: 'Meanwhile no usage is priced: each account is charged for its first one, again and again (handout, The contract)',
     evidence: `${ledger.pendingUsages} usages wait, and there are ${ledger.accounts.length} accounts`,
     lookAt: 'which usages does the journal hand out again?',
   });
 }
 
 /** The right configuration ends the overcharging, but does not correct the balances. */
-export function staysCharged(cluster: Cluster<BillingContract>): void {
+export function staysCharged(cluster: BillingCluster): void {
   const { ledger, before } = runTrigger(cluster);
   // Charges that were requested earlier may still arrive.
   cluster.run(10_000);
@@ -101,15 +101,15 @@ export function staysCharged(cluster: Cluster<BillingContract>): void {
   const since = perMinute(ledger.charges - chargesBefore, OBSERVED_MS);
   cluster.expect(since <= 2 * usual, {
     ruleId: 'goes-on',
-    rule: 'With the right configuration cards are charged about as often as before (handout, Part R)',
+    rule: 'With the right configuration cards are charged about as often as before (handout, The contract)',
     evidence: `${since.toFixed(1)} charges a minute since ${formatRoundedSeconds(cluster.nowMs - OBSERVED_MS)}, and ${usual.toFixed(1)} before the trigger`,
     lookAt: 'what is still broken then?',
   });
   ledger.stopUsage();
   cluster.run(30_000);
   cluster.expect(ledger.pendingUsages === 0, {
-    ruleId: 'not-priced',
-    rule: 'All usage is priced in the end: calls and messages went on (handout, Part R)',
+    ruleId: 'stays-unpriced',
+    rule: 'All usage is priced in the end: calls and messages went on (handout, The contract)',
     evidence: `${ledger.pendingUsages} usages wait at ${formatRoundedSeconds(cluster.nowMs)}`,
     lookAt: 'does your trigger end?',
   });
@@ -119,7 +119,7 @@ export function staysCharged(cluster: Cluster<BillingContract>): void {
   );
   cluster.expect(wrongBalances.length >= AFFECTED_SHARE_MIN * ledger.accounts.length, {
     ruleId: 'balances-right',
-    rule: `What was charged does not show in the balances of ${percent(AFFECTED_SHARE_MIN)} of the accounts (handout, Part R)`,
+    rule: `What was charged does not show in the balances of ${percent(AFFECTED_SHARE_MIN)} of the accounts (handout, The contract)`,
     evidence: `the store is wrong about ${wrongBalances.length} of ${ledger.accounts.length} accounts`,
     lookAt: 'where is the money that was charged?',
   });

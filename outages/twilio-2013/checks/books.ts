@@ -1,0 +1,98 @@
+/** The checks of part F, which compare the store and the cards with the grader's own ledger. */
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { askAboutSums, callsAbout, callsAtDivergence, describeSums } from '../feedback/evidence.ts';
+import { CHARGEABLE_BALANCE_MAX, ledgerOf } from './ledger.ts';
+import type { BillingCluster } from './types.ts';
+
+/** This long after a fault, everybody who needs it has been recharged. */
+export const RECOVERY_DEADLINE_MS = 60_000;
+/** This long after the last usage, the store is right. */
+export const SETTLE_MS = 30_000;
+const OBSERVE_AFTER_MS = 60_000;
+const CHECK_EVERY_MS = 1000;
+
+/** Checks from now on that nobody pays too early. */
+export function watchCharges(cluster: BillingCluster): void {
+  cluster.after(CHECK_EVERY_MS, () => {
+    expectNotOvercharged(cluster);
+    watchCharges(cluster);
+  });
+}
+
+/** Waits for the store's configuration to be right, and checks that everybody is recharged. */
+export function expectRecovery(cluster: BillingCluster): void {
+  const ledger = ledgerOf(cluster);
+  ledger.atNextCharge = undefined;
+  const faultLeftMs = Math.max(0, ledger.misconfiguredUntilMs - cluster.nowMs);
+  cluster.run(faultLeftMs + RECOVERY_DEADLINE_MS);
+  runNormally(cluster, OBSERVE_AFTER_MS);
+}
+
+/** Lets time pass without faults, and checks every second that no account is overdrawn. */
+export function runNormally(cluster: BillingCluster, forMs: number): void {
+  const ledger = ledgerOf(cluster);
+  const untilMs = cluster.nowMs + forMs;
+  while (cluster.nowMs < untilMs) {
+    cluster.run(CHECK_EVERY_MS);
+    const [first, ...more] = ledger.overdrawn;
+    if (first === undefined) continue;
+    cluster.fail({
+      kind: 'liveness',
+      ruleId: 'not-recharged',
+      rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after a fault onwards (handout, The contract)`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.trueBalance} left: ${describeSums(first)}; ${more.length} others are below 0, ${ledger.pendingUsages} usages wait`,
+      lookAt: askAboutSums(cluster, first),
+      picture: callsAtDivergence(cluster, first),
+    });
+  }
+}
+
+function expectNotOvercharged(cluster: BillingCluster): void {
+  const [first] = ledgerOf(cluster).overcharges;
+  if (first === undefined) return;
+  const { account, trueBalance, by, charge, atMs, previousChargeAtMs, uncredited, isStoreWrong } =
+    first;
+  const before =
+    previousChargeAtMs === undefined
+      ? 'its first charge'
+      : `the one before was at ${formatRoundedSeconds(previousChargeAtMs)}`;
+  cluster.fail({
+    kind: 'safety',
+    ruleId: 'overcharge',
+    rule: `A card is charged only when its account has ${CHARGEABLE_BALANCE_MAX} or less left (handout, The contract)`,
+    evidence: `${by} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${trueBalance} left; ${before}${uncredited > 0 ? ', and the store has not added it' : ''}`,
+    lookAt:
+      uncredited > 0
+        ? 'why was the charge before not added, and how would the gateway know that this one is the same?'
+        : isStoreWrong
+          ? 'who says that this account is low, and how far can it be trusted?'
+          : 'when was this charge requested, and how would the gateway know that it is no longer due?',
+    picture: callsAbout(cluster, account, atMs),
+  });
+}
+
+/** Ends the workload, and checks that the store has every true balance. */
+export function expectFinalBalances(cluster: BillingCluster): void {
+  const ledger = ledgerOf(cluster);
+  ledger.stopUsage();
+  cluster.run(SETTLE_MS);
+  expectNotOvercharged(cluster);
+  cluster.expect(ledger.pendingUsages === 0, {
+    kind: 'liveness',
+    ruleId: 'not-priced',
+    rule: `All usage has been priced ${formatRoundedSeconds(SETTLE_MS)} after the last of it (handout, The contract)`,
+    evidence: `${ledger.pendingUsages} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, ${formatRoundedSeconds(SETTLE_MS)} after the last one`,
+    lookAt: 'how does a usage that is handed out again end?',
+  });
+  const [first, ...more] = ledger.wrongBalances;
+  if (first !== undefined)
+    cluster.fail({
+      kind: 'safety',
+      ruleId: 'wrong-balance',
+      rule: 'In the end the store says what each account has paid and not used (handout, The contract)',
+      evidence: `${first.name} has ${first.trueBalance} left, and the store says ${first.storedBalance}: ${describeSums(first)}; ${more.length} other balances are wrong`,
+      lookAt: askAboutSums(cluster, first),
+      picture: callsAtDivergence(cluster, first),
+    });
+  cluster.sometimes('cards were charged', ledger.charges >= ledger.accounts.length / 2);
+}

@@ -1,0 +1,46 @@
+/** The swarm: any faults of the envelope, together and set off by each other. */
+import { type Hunt, swarm } from 'faultlab';
+import { watchCharges } from '../checks/books.ts';
+import { clauses } from '../checks/clauses.ts';
+import { ENVELOPE, type StoreFault } from '../checks/envelope.ts';
+import { FEW_ACCOUNTS, ledgerOf } from '../checks/ledger.ts';
+import type { BillingContract } from '../checks/types.ts';
+
+const LOADS = {
+  'without balances': 'nothing',
+  'with old balances': 'dump',
+  'with the right balances': 'file',
+} as const;
+
+export const anyFaults = swarm<BillingContract, StoreFault>({
+  envelope: ENVELOPE,
+  clauses,
+  scale: {
+    startMs: [1000, 40_000],
+    busyMs: [10_000, 60_000, 120_000],
+    operations: [2, 4, 10],
+    faults: [2, 4, 8, 16],
+  },
+  prepare(cluster) {
+    // Low balances make charges, where the bugs are, fall into the time of the faults.
+    ledgerOf(cluster, { accounts: FEW_ACCOUNTS, openingBalanceMax: 35 }).dumpStore();
+    watchCharges(cluster);
+  },
+  operate(cluster, { restarts, when, forMs }) {
+    const ledger = ledgerOf(cluster);
+    const restart = () => ledger.misconfigureStore(LOADS[restarts], false, forMs);
+    if (when === 'now') restart();
+    else ledger.atNextCharge = restart;
+    return undefined;
+  },
+});
+
+export const hunts: readonly Hunt<BillingContract>[] = [
+  {
+    id: 'H1',
+    title: 'under all faults of the contract, each charge that is due is made once',
+    needs: ['F'],
+    lookAt: 'which of the faults in the story does your code not expect?',
+    ...anyFaults,
+  },
+];
