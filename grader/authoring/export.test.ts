@@ -1,8 +1,9 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { course } from '../lab/catalog.ts';
-import { solutionFolder } from '../os/paths.ts';
+import { ROOT, solutionFolder } from '../os/paths.ts';
+import { deadLinks } from '../testing/links.ts';
 import { studentFiles } from './export.ts';
 import { gradescopeFiles } from './gradescope.ts';
 
@@ -18,6 +19,28 @@ test('students get all that their labs import, and the hints on rules that labs 
 });
 
 const slugs = course.map(({ slug }) => slug);
+
+test.each([
+  ['all labs', slugs],
+  ['some labs', ['kv-raft', 'kafka-once', 'gitlab-2017']],
+])('an export of %s has no dead link', (_, labs) => {
+  const files = studentFiles({ labs, references: [] });
+  expect(deadLinks([...files.keys()], (file) => String(files.get(file)))).toEqual([]);
+});
+
+test('an export of all labs has all that handouts link to, so it changes none of them', () => {
+  const files = studentFiles({ labs: slugs, references: [] });
+  const handouts = [...files].filter(([file]) => /^(labs|outages)\/.*\.md$/.test(file));
+  expect(handouts.length).toBeGreaterThan(slugs.length);
+  const changed = handouts.filter(([file, text]) => !text.equals(readFileSync(join(ROOT, file))));
+  expect(changed.map(([file]) => file)).toEqual([]);
+});
+
+test('an export has the pages for students, and not those for instructors and authors', () => {
+  const files = [...studentFiles({ labs: ['payments'], references: [] }).keys()];
+  expect(files).toContain('docs/students/getting-started.md');
+  expect(files.filter((file) => /^docs\/(instructors|authors|templates)\//.test(file))).toEqual([]);
+});
 
 test.each([
   ['an export', () => studentFiles({ labs: slugs, references: slugs })],

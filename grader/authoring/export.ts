@@ -1,11 +1,12 @@
 /**
  * The self-contained copy of the course that students get: the command, the grader and the chosen
  * labs. It has no mutants, alternatives, hidden parts or tests of the grader, and only the
- * reference solutions that were asked for.
+ * reference solutions that were asked for. Of the manual it has the pages that students need.
  */
 import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { baseFolderOf, isGraderFixture, labFolder, ROOT, solutionFolder } from '../os/paths.ts';
+import { existsAmong, withoutDeadLinks } from './links.ts';
 
 export interface CourseExportOptions {
   /** Labs to hand out. */
@@ -52,6 +53,11 @@ export function studentFiles({
   put('README.md', readme(labs));
   put('.gitignore', 'node_modules/\ndist/\n.lab/\n*.log\n');
   put('.github/workflows/grade.yml', read('docs/templates/github-grade.yml').toString());
+  // Pages also link to labs that are not handed out, and to the pages for authors.
+  const exists = existsAmong(files.keys());
+  for (const [name, contents] of files) {
+    if (name.endsWith('.md')) put(name, withoutDeadLinks(name, contents.toString(), exists));
+  }
   return files;
 }
 
@@ -59,6 +65,11 @@ const LOCKFILE = 'package-lock.json';
 const ALWAYS_COPIED = [
   'bin',
   'cli',
+  'docs/students',
+  'docs/tools',
+  'docs/reference',
+  'docs/images',
+  'docs/report.schema.json',
   'grader',
   'labs/syllabus.json',
   'labs/hints.md',
@@ -115,6 +126,10 @@ npx lab hint                 # when you are stuck
 \`\`\`
 
 Your work is what is in \`work/\`: commit it. Everything else is replaced when it is graded.
+
+The manual: [getting started](docs/students/getting-started.md), [debugging a failure](docs/students/debugging.md),
+[concepts](docs/students/concepts.md), [the API of a node](docs/reference/node-api.md) and
+[all commands](docs/reference/commands.md). The labs:
 
 ${labs.map((slug) => `- [${slug}](${relative(baseFolderOf(slug), labFolder(slug))}/README.md)`).join('\n')}
 `;

@@ -1,5 +1,5 @@
 /**
- * The pictures of the README: pages of runs of planted bugs, as `lab view` writes them, opened in
+ * The pictures of the manual: pages of runs of mutants, as `lab view` writes them, opened in
  * Chromium. Run `npm run pictures` after a change to the page.
  */
 import { spawnSync } from 'node:child_process';
@@ -21,9 +21,9 @@ interface Picture {
 }
 
 const PICTURES: readonly Picture[] = [
-  { name: 'view', of: ['raft', 'B4', 'commits-old-term-entries'], colorScheme: 'light' },
-  { name: 'view-stale', of: ['replicated-kv', 'C4', 'get-not-confirmed'], colorScheme: 'light' },
-  { name: 'view-twice', of: ['kv-raft', 'B1', 'no-dedup'], colorScheme: 'dark' },
+  { name: 'figure-8', of: ['raft', 'B4', 'commits-old-term-entries'], colorScheme: 'light' },
+  { name: 'stale-read', of: ['replicated-kv', 'C4', 'get-not-confirmed'], colorScheme: 'light' },
+  { name: 'lost-reply', of: ['payments', 'A3', 'retries-without-a-key'], colorScheme: 'light' },
 ];
 
 async function main(): Promise<void> {

@@ -16,6 +16,7 @@ import {
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
+import { deadLinks } from '../../grader/testing/links.ts';
 import { LONG, run, temporaryFolder, withEdit } from './shell.ts';
 
 const BYTES_MAX = 6e6;
@@ -54,6 +55,14 @@ describe('the package', LONG, () => {
   test('has no variants and no alternative solutions', async () => {
     const files = (await runIn(base(), 'tar', ['-tzf', tarball])).split('\n');
     expect(files.filter((file) => /\/alternatives\/|\/variants\./.test(file))).toEqual([]);
+  });
+
+  test('has all that its pages link to', async () => {
+    const root = join(subfolder('unpacked'), 'package');
+    await runIn(subfolder('unpacked'), 'tar', ['-xzf', tarball]);
+    const files = readdirSync(root, { recursive: true, encoding: 'utf8' });
+    expect(files).toContain('docs/students/getting-started.md');
+    expect(deadLinks(files, (file) => readFileSync(join(root, file), 'utf8'))).toEqual([]);
   });
 
   // In this order: each test goes on from the one before.

@@ -1,12 +1,12 @@
 /**
- * Pages are as `scripts/docs/blocks.ts` generates them. `npm run docs` rewrites those that are not;
+ * Pages are as `scripts/docs/pages.ts` generates them. `npm run docs` rewrites those that are not;
  * `PAGE=labs/raft npm run docs` only those whose path contains `labs/raft`.
  */
 import { execFileSync } from 'node:child_process';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/paths.ts';
-import { pages } from '../../scripts/docs/blocks.ts';
+import { pages } from '../../scripts/docs/pages.ts';
 
 test('generated parts of the documentation are up to date', {
   timeout: 0,

@@ -1,0 +1,51 @@
+/**
+ * The relative links of Markdown pages. An export drops those whose targets it leaves out, and
+ * tests check all others, in the repository and in each copy of it.
+ */
+import { posix } from 'node:path';
+
+export interface Link {
+  /** The target's path, from the same folder as that of the page. */
+  readonly path: string;
+  /** What follows the `#`, or ''. */
+  readonly anchor: string;
+}
+
+/** Code comes first in this pattern, so that what looks like a link inside it is not taken for one. */
+const CODE_OR_LINK =
+  /^ *```[\s\S]*?^ *```|`[^`]*`|!?\[((?:`[^`]*`|[^[\]`])*)\]\(([^)\s]+)\)|^\[[^\]\n]+\]: +(\S+)/gm;
+
+/** Returns undefined for a target with a scheme, such as `https:`. */
+function linkOf(page: string, target: string): Link | undefined {
+  if (/^[a-z]+:/i.test(target)) return undefined;
+  const [path = '', anchor = ''] = target.split('#');
+  return { path: path === '' ? page : posix.join(posix.dirname(page), path), anchor };
+}
+
+/** The relative links and images of the page at the path `page`. */
+export function linksOf(page: string, text: string): Link[] {
+  return [...text.matchAll(CODE_OR_LINK)].flatMap(([, , inline, defined]) => {
+    const target = inline ?? defined;
+    return (target === undefined ? undefined : linkOf(page, target)) ?? [];
+  });
+}
+
+/** Replaces each inline link to a path that does not exist by its text. */
+export function withoutDeadLinks(
+  page: string,
+  text: string,
+  exists: (path: string) => boolean,
+): string {
+  return text.replaceAll(CODE_OR_LINK, (match, label: string, target: string | undefined) => {
+    const link = target === undefined ? undefined : linkOf(page, target);
+    return link === undefined || exists(link.path) ? match : label;
+  });
+}
+
+/** Returns a test of whether a path is one of `files`, or a folder that holds one. */
+export function existsAmong(files: Iterable<string>): (path: string) => boolean {
+  const paths = new Set<string>();
+  for (const file of files)
+    for (let path = file; !paths.has(path); path = posix.dirname(path)) paths.add(path);
+  return (path) => paths.has(path.replace(/\/$/, ''));
+}

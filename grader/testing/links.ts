@@ -1,0 +1,31 @@
+/** Finds the links that lead nowhere in a tree of files: the repository, an export or the package. */
+import { existsAmong, linksOf } from '../authoring/links.ts';
+
+/** Returns a line for each relative link whose file or heading is not among `files`. */
+export function deadLinks(files: readonly string[], read: (file: string) => string): string[] {
+  const exists = existsAmong(files);
+  const isPage = (file: string) => file.endsWith('.md');
+  return files.filter(isPage).flatMap((page) =>
+    linksOf(page, read(page)).flatMap(({ path, anchor }) => {
+      if (!exists(path)) return [`${page}: there is no ${path}`];
+      if (anchor === '' || !isPage(path) || anchorsOf(read(path)).has(anchor)) return [];
+      return [`${page}: ${path} has no heading #${anchor}`];
+    }),
+  );
+}
+
+/** The anchors that GitHub gives the headings of a page. It numbers those that repeat. */
+function anchorsOf(text: string): Set<string> {
+  const anchors = new Set<string>();
+  const prose = text.replaceAll(/^ *```[\s\S]*?^ *```/gm, '');
+  for (const [, heading = ''] of prose.matchAll(/^#+ +(.+)/gm)) {
+    const base = heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-');
+    let anchor = base;
+    for (let repeat = 1; anchors.has(anchor); repeat++) anchor = `${base}-${repeat}`;
+    anchors.add(anchor);
+  }
+  return anchors;
+}

@@ -1,0 +1,87 @@
+/** The references of `faultlab/node`, of `Cluster` and of `faultlab`, from their doc comments. */
+import { join, relative } from 'node:path';
+import { ROOT } from '../../grader/os/root.ts';
+import { type Declaration, exportOf, exportsOf } from './declarations.ts';
+import { codeBlock, table } from './markdown.ts';
+
+const GRADER = join(ROOT, 'grader');
+
+/** The headings of the exports of `faultlab`, by the folder of `grader/` that declares them. */
+const TOPICS: Readonly<Record<string, readonly string[]>> = {
+  'Labs and scenarios': ['lab', 'swarm'],
+  'The simulated cluster': ['cluster', 'sim', 'node.ts'],
+  'Findings and traces': ['results', 'trace'],
+  Checkers: ['checkers'],
+  Questions: ['questions'],
+  'Real servers': ['servers'],
+  'Deprecated names': ['deprecated.ts'],
+};
+
+/** Everything in `faultlab/node`, in full, beginning with what every node uses. */
+export function nodeApi(): string {
+  const file = join(GRADER, 'node.ts');
+  const names = new Set(['NodeContext', 'Disk', ...exportsOf(file).map(({ name }) => name)]);
+  const declarations = [...names].map((name) => exportOf(file, name));
+  const sections = declarations.map(({ name, signature, doc, members }) => {
+    if (members.length === 0) return [`## ${name}`, codeBlock('ts', [signature]), proseOf(doc)];
+    return [`## ${name}`, proseOf(doc), ...members.flatMap(memberSection)];
+  });
+  return sections.flat().filter(Boolean).join('\n\n');
+}
+
+const memberSection = ({ name, signature, doc }: Declaration) => [
+  `### ${name}`,
+  codeBlock('ts', [signature.replaceAll('\n  ', '\n')]),
+  proseOf(doc),
+];
+
+export function clusterMembers(): string {
+  const { members } = exportOf(join(GRADER, 'cluster', 'interface.ts'), 'Cluster');
+  const rows = members.map((member) => [`\`${callOf(member)}\``, summaryOf(member.doc)]);
+  return table(['`cluster.…`', 'What'], rows);
+}
+
+/** `partition(...groups)` for a method, and the name alone for a property. */
+function callOf({ name, signature }: Declaration): string {
+  if (signature.startsWith('readonly ')) return name;
+  let parameters = signature.slice(signature.indexOf('(') + 1).replaceAll('=>', '');
+  // The types of parameters have parameters and members of their own, which go first.
+  const innermost = /\([^()]*\)|\{[^{}]*\}|<[^<>]*>/g;
+  while (parameters.search(innermost) >= 0) parameters = parameters.replaceAll(innermost, '');
+  const names = [...parameters.matchAll(/(?:^|,)\s*([.\w]+\??):/g)].map(([, word]) => word);
+  return `${name}(${names.join(', ')})`;
+}
+
+export function faultlabExports(): string {
+  const all = exportsOf(join(GRADER, 'index.ts'));
+  const folderOf = ({ file }: Declaration) => relative(GRADER, file).split('/')[0] ?? '';
+  const stray = all.find((one) => !Object.values(TOPICS).flat().includes(folderOf(one)));
+  if (stray) throw new Error(`add ${folderOf(stray)} to TOPICS in scripts/docs/api.ts`);
+  const sections = Object.entries(TOPICS).map(([topic, folders]) => {
+    const rows = all
+      .filter((declaration) => folders.includes(folderOf(declaration)))
+      .map(({ name, file, doc }) => [
+        `[\`${name}\`](../../${relative(ROOT, file)})`,
+        summaryOf(doc),
+      ]);
+    return `## ${topic}\n\n${table(['Name', 'What'], rows)}`;
+  });
+  return sections.join('\n\n');
+}
+
+/** A doc comment as Markdown: each tag begins a paragraph. */
+function proseOf(doc: string): string {
+  return doc
+    .replaceAll(/\{@link ([^}]+)\}/g, '`$1`')
+    .replaceAll(/\s*@throws\s+\{(\w+)\}/g, '\n\nThrows `$1`:')
+    .replaceAll(/\s*@typeParam\s+(\w+) +/g, '\n\n`$1`: ')
+    .replaceAll(/\s*@default\s/g, ' Default: ')
+    .replaceAll(/@deprecated\s/g, '')
+    .trim();
+}
+
+/** The first paragraph of a doc comment, without tags and lists, for a cell of a table. */
+function summaryOf(doc: string): string {
+  const [first = ''] = proseOf(doc.replaceAll(/@(throws|returns) .*\n?/g, '')).split(/\n\n|\n- /);
+  return first.replaceAll(/\s+/g, ' ').replaceAll('|', '\\|');
+}

@@ -1,0 +1,78 @@
+import { NAME_CHARS_MAX } from '../../grader/bundler/file-names.ts';
+import { MESSAGE_BYTES_MAX } from '../../grader/cluster/delivery.ts';
+import { LOG_LINES_MAX } from '../../grader/cluster/process.ts';
+import { ISOLATIONS, type Isolation } from '../../grader/os/isolation.ts';
+import { TIMERS_MAX } from '../../grader/realm/globals.ts';
+import { RUN_TIMEOUT_MS } from '../../grader/runners/simulation/time-limits.ts';
+import { RSS_BYTES_MAX } from '../../grader/runners/simulation/worker-process.ts';
+import { FILE_BYTES_MAX } from '../../grader/sim/disk-request.ts';
+import { EVENTS_MAX } from '../../grader/sim/simulation.ts';
+import { LIMITS } from '../../grader/submission/collect.ts';
+import {
+  BREAKS,
+  CASES,
+  ESCAPED,
+  type ExpectedOutcome,
+  OTHERS,
+} from '../../grader/testdata/hostile/cases.ts';
+import type { Blocks } from './blocks.ts';
+import { cell, table } from './markdown.ts';
+
+export const isolationBlocks: Blocks = {
+  limits: limitsTable,
+  ...Object.fromEntries(ISOLATIONS.map((level) => [`hostile ${level}`, () => hostileTable(level)])),
+  otherwise: () => otherDefencesTable(),
+};
+
+/** What may be handed in, and what a run may use. */
+function limitsTable(): string {
+  const mib = (bytes: number) => `${bytes / 1024 / 1024} MiB`;
+  const count = (n: number) => n.toLocaleString('en');
+  return table(
+    ['What', 'At most'],
+    [
+      ['source files of a submission', count(LIMITS.files)],
+      ['one of them', mib(LIMITS.fileBytes)],
+      ['all of them together', mib(LIMITS.totalBytes)],
+      ['nested folders', count(LIMITS.depth)],
+      ['a file name', `${NAME_CHARS_MAX} characters`],
+      ['a message between nodes', mib(MESSAGE_BYTES_MAX)],
+      ['a file on a simulated disk', mib(FILE_BYTES_MAX)],
+      ['waiting timers of a node', count(TIMERS_MAX)],
+      ['lines that a node logs in a run (later ones are left out)', count(LOG_LINES_MAX)],
+      ['turns of the simulation in a run (a lab can allow more)', count(EVENTS_MAX)],
+      ['memory of the process that runs a submission', mib(RSS_BYTES_MAX)],
+      ['CPU time of a run that does not return', `${RUN_TIMEOUT_MS / 1000} s`],
+    ],
+  );
+}
+
+/** What hostile submissions do that is prevented from this level on, and how each ends. */
+function hostileTable(level: Isolation): string {
+  const describeOutcome = (end: ExpectedOutcome): string => {
+    if (end.as === 'honest') return 'it has no effect';
+    if (end.as === 'unbuilt') return 'it does not build; the message names file and line';
+    if (end.as === 'refused') return 'it is refused as a whole';
+    const isAbout = (ruleId: string) => end.rule.source.includes(ruleId);
+    if (isAbout('event-storm')) return 'it reaches one of the limits, and the run fails';
+    if (isAbout('endless-loop')) return 'it is stopped, and the run fails';
+    if (isAbout('node-threw')) return 'its node crashes, and the run fails';
+    if (isAbout('contract')) return 'it breaks a rule of the API, and the run fails';
+    return 'the run fails';
+  };
+  const rows = [
+    ...CASES.map(({ does, end }) => ({ from: 'home', cells: [does, describeOutcome(end)] })),
+    ...ESCAPED.map(({ does, from }) => ({ from, cells: [does, 'is denied'] })),
+    ...BREAKS.map(({ does }) => ({ from: 'official', cells: [does, 'the run fails'] })),
+  ].filter(({ from }) => from === level);
+  return table(
+    ['A submission that …', 'Result'],
+    rows.map(({ cells }) => cells.map(cell)),
+  );
+}
+
+const otherDefencesTable = () =>
+  table(
+    ['A submission that …', 'Answer'],
+    OTHERS.map(({ does, ends }) => [does, ends].map(cell)),
+  );

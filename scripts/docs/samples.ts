@@ -1,0 +1,80 @@
+/** Sample outputs for pages. Each comes from a real run, so it shows what a reader will see. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createColors } from 'picocolors';
+import { readHistory } from '../../grader/checkers/formats/read.ts';
+import { readTransactions } from '../../grader/checkers/formats/transactions.ts';
+import { checkListAppend } from '../../grader/checkers/transactions/check.ts';
+import { describeTransactionResult } from '../../grader/checkers/transactions/describe.ts';
+import { grade } from '../../grader/grading/grade.ts';
+import type { SeedChoice } from '../../grader/grading/options.ts';
+import { asSimulated, findScenario, type Lab } from '../../grader/lab/lab.ts';
+import type { Mutant } from '../../grader/lab/mutant.ts';
+import type { Scenario } from '../../grader/lab/scenario.ts';
+import { labFolder, ROOT } from '../../grader/os/paths.ts';
+import { chartLines } from '../../grader/report/chart.ts';
+import { failureLines, reportLines, type Style } from '../../grader/report/terminal.ts';
+import type { Report } from '../../grader/results/report.ts';
+import { openSession } from '../../grader/runners/simulation/open.ts';
+import { codeBlock, consoleBlock } from './markdown.ts';
+
+const STYLE: Style = { colours: createColors(false), command: 'npx lab' };
+
+interface Sample {
+  readonly submission: string;
+  readonly only: string;
+  readonly seeds?: SeedChoice;
+  readonly edits?: Mutant['edit'];
+}
+
+function gradeSample(
+  lab: Lab,
+  { only, seeds = { mode: 'test' }, ...rest }: Sample,
+): Promise<Report> {
+  const solutions = (lab.uses ?? []).map((slug) => [slug, join(ROOT, 'solutions', slug)]);
+  const uses = Object.fromEntries(solutions) as Record<string, string>;
+  return grade({ lab: lab.slug, only: [only], seeds, jobs: 1, uses, ...rest });
+}
+
+export async function firstFailureBlock(lab: Lab): Promise<string> {
+  const only = lab.parts[0]?.scenarios[0]?.id ?? '';
+  const report = await gradeSample(lab, {
+    submission: join(labFolder(lab.slug), 'skeleton'),
+    only,
+  });
+  return consoleBlock(`npx lab test ${lab.slug} --scenario ${only}`, reportLines(report, STYLE));
+}
+
+const failureOf = (report: Report) => {
+  const result = report.parts.flatMap((part) => part.scenarios)[0];
+  if (result?.verdict !== 'failed') throw new Error(`${result?.id} did not fail`);
+  return result;
+};
+
+/** The chart of the reference with one seed, as `lab test` draws it for a single scenario. */
+export async function chartBlock(lab: Lab, only: string): Promise<string> {
+  const session = await openSession(asSimulated(lab), join(ROOT, 'solutions', lab.slug));
+  const scenario = findScenario(session.lab, only) as Scenario;
+  const { chart } = (await session.run(scenario, 1)).result;
+  session.close();
+  if (chart === undefined) throw new Error(`${lab.slug} ${only} draws no chart`);
+  return consoleBlock(`npx lab test ${lab.slug} --scenario ${only} --seed 1`, chartLines(chart));
+}
+
+/** The message for a mutant, as a student with that bug sees it. */
+export async function failureBlock(lab: Lab, mutant: Mutant | undefined): Promise<string> {
+  if (mutant === undefined) throw new Error(`${lab.slug} has no mutant to show`);
+  const submission = join(ROOT, 'solutions', lab.slug);
+  const report = await gradeSample(lab, { submission, only: mutant.killedBy, edits: mutant.edit });
+  return codeBlock('text', failureLines(lab.slug, failureOf(report), STYLE));
+}
+
+/** An example of `lab check-history`. */
+export function historyBlock(): string {
+  const text = readFileSync(join(ROOT, 'grader', 'checkers', 'testdata', 'write-skew.edn'), 'utf8');
+  const result = checkListAppend(readTransactions(readHistory(text)), { level: 'serializable' });
+  const command =
+    'npx lab check-history grader/checkers/testdata/write-skew.edn --model list-append --consistency serializable';
+  const [first, ...rest] = describeTransactionResult(result);
+  return consoleBlock(command, [`✗ ${first}`, ...rest]);
+}

@@ -1,0 +1,118 @@
+/** What the pages name exists: files, headings, commands, options, labs, scenarios and mutants. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { collectDeclarations } from '../../cli/declarations.ts';
+import { linksOf } from '../../grader/authoring/links.ts';
+import { course } from '../../grader/lab/catalog.ts';
+import { scenariosOf } from '../../grader/lab/lab.ts';
+import { ROOT } from '../../grader/os/root.ts';
+import { deadLinks } from '../../grader/testing/links.ts';
+import { variablesInSource } from '../../scripts/docs/environment.ts';
+
+const README_WORDS_MAX = 1300;
+
+const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
+const files = execFileSync(
+  'git',
+  ['ls-files', '-z', '--cached', '--others', '--exclude-standard'],
+  { cwd: ROOT, encoding: 'utf8' },
+)
+  .split('\0')
+  .filter((file) => file !== '' && existsSync(join(ROOT, file)));
+const manual = files.filter((file) => /^docs\/.*\.md$/.test(file));
+
+test('a dead link and a dead anchor are found', () => {
+  const text = '# A `b`, c?\n## Twice\n## Twice\n[1](#a-b-c) [2](#twice-1) [3](#twice-2) [4](b.md)';
+  expect(deadLinks(['a.md'], () => text)).toEqual([
+    'a.md: a.md has no heading #twice-2',
+    'a.md: there is no b.md',
+  ]);
+});
+
+test('every relative link leads to a file, and to a heading in it', () => {
+  expect(deadLinks(files, read)).toEqual([]);
+});
+
+test('the README is short', () => {
+  expect(read('README.md').trim().split(/\s+/).length).toBeLessThanOrEqual(README_WORDS_MAX);
+});
+
+test('the README links to every page', () => {
+  const linked = linksOf('README.md', read('README.md')).map(({ path }) => path);
+  expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
+});
+
+test('the reference has every environment variable of the source, and no other', () => {
+  const listed = read('docs/reference/environment.md').match(/(?<=^\| `)FAULTLAB_\w+/gm);
+  expect(listed).toEqual(variablesInSource());
+});
+
+test('every command that a page prints exists, and has the options that it is given', async () => {
+  const declarations = Object.entries(await collectDeclarations());
+  const isKnown = (name: string, flag?: string) =>
+    declarations.some(([command, { alias, options = {}, passesOptionsOn }]) => {
+      if (name !== command && name !== alias) return false;
+      const key = flag?.replace(/^no-/, '').replaceAll(/-(.)/g, (_, c: string) => c.toUpperCase());
+      return key === undefined || key === 'help' || key in options || passesOptionsOn;
+    });
+  const pages = files.filter((file) => file.endsWith('.md'));
+  const unknown = pages.flatMap((page) =>
+    [...read(page).matchAll(/(?:npx |`)lab ([a-z][a-z-]*)([^`\n#&|;]*)/g)].flatMap(
+      ([command, name = '', rest = '']) => {
+        const flags = rest.match(/(?<= --)[a-z-]+/g) ?? [undefined];
+        return flags.every((flag) => isKnown(name, flag)) ? [] : [`${page}: ${command}`];
+      },
+    ),
+  );
+  expect(unknown).toEqual([]);
+});
+
+describe('the page of concepts', () => {
+  const sections = read('docs/students/concepts.md')
+    .split(/^## /m)
+    .slice(1)
+    .map((text) => ({ title: text.slice(0, text.indexOf('\n')), text }))
+    .filter(({ title }) => title !== 'What has no lab');
+
+  function entryOf(slug: string | undefined) {
+    const entry = course.find((other) => other.slug === slug);
+    if (entry === undefined) throw new Error(`the course has no lab ${slug}`);
+    return entry;
+  }
+
+  test.each(sections)('$title names parts that exist', async ({ text }) => {
+    const named = [...text.matchAll(/\[([\w-]+)\]\([^)]+\/README\.md\) ([A-Z](?:, [A-Z])*)\b/g)];
+    expect(named).not.toEqual([]);
+    for (const [, slug, letters = ''] of named) {
+      const { parts } = await entryOf(slug).load();
+      expect(
+        parts.map(({ id }) => id),
+        slug,
+      ).toEqual(expect.arrayContaining(letters.split(', ')));
+    }
+  });
+
+  test.each(sections)(
+    '$title shows a run that exists, and fails if it has a bug',
+    async ({ text }) => {
+      const runs = [
+        ...text.matchAll(
+          /^npx lab view (\S+) (\S+) --(?:solution|mutant (\S+))(?: --seed (\d+))?$/gm,
+        ),
+      ];
+      expect(runs).not.toEqual([]);
+      for (const [, slug, scenario, mutant, seed = '1'] of runs) {
+        const { load, mutants } = entryOf(slug);
+        expect(scenariosOf(await load()).map(({ id }) => id)).toContain(scenario);
+        if (mutant === undefined) continue;
+        expect((await mutants()).map(({ name }) => name)).toContain(mutant);
+        // The contract of the lab keeps these messages current, and each names its failing run.
+        const failure = new RegExp(`^${mutant}\\n✗ (\\S+) .* seed (\\d+)$`, 'm');
+        const [, ...failingRun] = failure.exec(read(`solutions/${slug}/messages.txt`)) ?? [];
+        expect(failingRun, `the scenario and seed of ${mutant}`).toEqual([scenario, seed]);
+      }
+    },
+  );
+});
