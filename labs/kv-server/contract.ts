@@ -108,7 +108,8 @@ export interface LockLike {
 
 /**
  * Part D: a lock that is held for a limited time. A holder that is silent for `leaseMs` loses it.
- * As with a lock, a client makes one call at a time.
+ * All instances with one name have the same `leaseMs`. As with a lock, a client makes one call at a
+ * time.
  */
 export interface LeaseLike {
   /**

@@ -1,12 +1,19 @@
 /** A key-value server and a lock: the definition of the lab. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { explain } from './feedback/questions.ts';
 import { server } from './scenarios/a-server.ts';
 import { network } from './scenarios/b-network.ts';
+import { outages } from './scenarios/b-outages.ts';
+import { retries } from './scenarios/b-retries.ts';
+import { lockLimits } from './scenarios/c-limits.ts';
 import { lock } from './scenarios/c-lock.ts';
 import { lease } from './scenarios/d-lease.ts';
+import { leaseLimits } from './scenarios/d-limits.ts';
+import { hunts } from './scenarios/h-swarm.ts';
 
 export default defineLab({
   slug: 'kv-server',
@@ -23,12 +30,20 @@ export default defineLab({
   hours: '5–10',
   randomize: { names: ['c'], clocksApartMs: 60_000 },
   diagnose,
+  clauses,
+  envelope,
   invariants,
+  hunts,
   explain,
   parts: [
     { id: 'A', title: 'A server', scenarios: server },
-    { id: 'B', title: 'A lossy network', needs: ['A'], scenarios: network },
-    { id: 'C', title: 'A lock', needs: ['B'], scenarios: lock },
-    { id: 'D', title: 'A lease and a fence', needs: ['B'], scenarios: lease },
+    {
+      id: 'B',
+      title: 'A lossy network',
+      needs: ['A'],
+      scenarios: [...network, ...outages, ...retries],
+    },
+    { id: 'C', title: 'A lock', needs: ['B'], scenarios: [...lock, ...lockLimits] },
+    { id: 'D', title: 'A lease and a fence', needs: ['B'], scenarios: [...lease, ...leaseLimits] },
   ],
 });

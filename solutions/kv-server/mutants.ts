@@ -239,6 +239,43 @@ export default defineMutants([
     replace:
       '  readonly #getting = new Map<string, Promise<GetResult>>();\n\n  get(key: string): Promise<GetResult> {\n    const now = this.#getting.get(key) ?? this.#get(key).finally(() => this.#getting.delete(key));\n    this.#getting.set(key, now);\n    return now;\n  }\n\n  async #get(key: string): Promise<GetResult> {\n',
   }),
+  client('answers-by-itself', {
+    bug: 'A put is answered without a request.',
+    killedBy: 'A1',
+    find: 'Promise<PutResult> {\n',
+    replace: "Promise<PutResult> {\n    if (version > 0) return { ok: false, error: 'version' };\n",
+  }),
+  client('version-left-out', {
+    bug: 'A put that has succeeded resolves to ok, without the version.',
+    killedBy: 'A1',
+    find: 'return reply.ok || attempts === 1 ?',
+    replace: 'if (reply.ok) return { ok: true } as PutResult;\n    return attempts === 1 ?',
+  }),
+  client('put-gives-up', {
+    bug: 'A put that has heard nothing for half a minute says maybe.',
+    killedBy: 'B5',
+    find: '  async put(key: string, value: string, version: Version): Promise<PutResult> {\n',
+    replace:
+      "  put(key: string, value: string, version: Version): Promise<PutResult> {\n    const late = sleep(30_000).then(() => ({ ok: false, error: 'maybe' }) as const);\n    return Promise.race([this.#put(key, value, version), late]);\n  }\n\n  async #put(key: string, value: string, version: Version): Promise<PutResult> {\n",
+  }),
+  client('hundred-attempts', {
+    bug: 'The client throws after a hundred attempts.',
+    killedBy: 'B5',
+    find: '} catch {',
+    replace: '} catch (error) {\n        if (attempts === 100) throw error;',
+  }),
+  client('attempts-counted-anew', {
+    bug: 'The count of attempts begins anew after fifty, so that a retry passes for a first attempt.',
+    killedBy: 'B9',
+    find: 'return { reply: await call(timeoutMs), attempts };',
+    replace: 'return { reply: await call(timeoutMs), attempts: attempts > 50 ? 1 : attempts };',
+  }),
+  client('retry-is-refused-for-good', {
+    bug: 'The refusal of a third attempt is passed on, as if the first two were gone by then.',
+    killedBy: 'B10',
+    find: 'attempts === 1 ?',
+    replace: 'attempts !== 2 ?',
+  }),
   // ── The lock ────────────────────────────────────────────────────────────────────────────────
   lock('put-not-looked-at', {
     bug: 'A client that finds the lock free writes its name there, and takes it without looking at the answer.',
@@ -331,6 +368,50 @@ export default defineMutants([
     killedBy: 'C1',
     find: 'async release(): Promise<void> {',
     replace: "async release(): Promise<void> {\n    if (FREE === '') return;",
+  }),
+  {
+    name: 'kept-for-the-next-turn',
+    bug: 'A release is put off for a moment, and called off if the same client wants the lock again.',
+    killedBy: 'C6',
+    edit: [
+      {
+        file: 'lock.ts',
+        find: '  async acquire(): Promise<void> {\n',
+        replace:
+          '  #timer: ReturnType<typeof setTimeout> | undefined;\n\n  async acquire(): Promise<void> {\n    clearTimeout(this.#timer);\n',
+      },
+      {
+        file: 'lock.ts',
+        find: '  async release(): Promise<void> {\n',
+        replace:
+          '  async release(): Promise<void> {\n    this.#timer = setTimeout(() => this.#free(), 100);\n  }\n\n  async #free(): Promise<void> {\n',
+      },
+    ],
+  },
+  lock('lock-expires', {
+    bug: 'A client that has waited for a thousand rounds takes the lock from its holder.',
+    killedBy: 'C8',
+    find: 'for (;;) {\n      const { holder, version } = stateOf(await this.#kv.get(this.#name));\n      if (holder === this.#owner) return;\n      if (holder === FREE) {',
+    replace:
+      'for (let round = 0; ; round++) {\n      const { holder, version } = stateOf(await this.#kv.get(this.#name));\n      if (holder === this.#owner) return;\n      if (holder === FREE || round > 1000) {',
+  }),
+  lock('one-key-for-all-locks', {
+    bug: 'All locks are kept under one key.',
+    killedBy: 'C9',
+    find: 'this.#name = options.name;',
+    replace: "this.#name = 'lock';",
+  }),
+  lock('release-is-not-awaited', {
+    bug: 'A release resolves while its put is under way, and frees the next turn of the same client.',
+    killedBy: 'C10',
+    find: 'const result = await this.#kv.put(this.#name, FREE, version);\n      if (result.ok) return;',
+    replace: 'void this.#kv.put(this.#name, FREE, version);\n      return sleep(20);',
+  }),
+  lock('name-is-a-prefix', {
+    bug: 'A client looks whether the value begins with its name, so c1 takes the lock of c12 for its own.',
+    killedBy: 'C11',
+    find: 'if (holder === this.#owner) return;',
+    replace: 'if (holder.startsWith(this.#owner)) return;',
   }),
   // ── The lease ───────────────────────────────────────────────────────────────────────────────
   lease('lease-without-end', {
@@ -438,6 +519,37 @@ export default defineMutants([
     find: 'isWritten = now.ok && now.value === text;',
     replace: 'isWritten = now.ok;',
   }),
+  lease('waits-without-a-pause', {
+    bug: 'A client that waits for a lease asks again as soon as it has its reply.',
+    killedBy: 'D7',
+    find: ' else await sleep(POLL_MS * (0.5 + Math.random()));',
+    replace: '',
+  }),
+  lease('fixed-length', {
+    bug: 'Every lease ends after a second, whatever its length.',
+    killedBy: 'D7',
+    find: '>= this.#leaseMs',
+    replace: '>= 1000',
+  }),
+  lease('release-only-forgets', {
+    bug: 'A release writes nothing, so that the others wait for the end of the lease.',
+    killedBy: 'D7',
+    find: "    await this.#write({ ...state, owner: '', beat: ++this.#beats }, version);\n",
+    replace: '',
+  }),
+  lease('version-not-kept-after-maybe', {
+    bug: 'After a maybe the holder finds that its put has happened, and goes on with the old version.',
+    killedBy: 'D8',
+    find: '{ state, version: version + 1 }',
+    replace: '{ state, version: result.ok ? result.version : version }',
+  }),
+  lease('expired-token-given-again', {
+    bug: 'A client that has let its lease expire, and acquires again, is given its old token.',
+    killedBy: 'D10',
+    find: 'const nowMs = performance.now();',
+    replace:
+      'const nowMs = performance.now();\n      if (version === this.#held?.version) return state.token;',
+  }),
   // ── The storage ─────────────────────────────────────────────────────────────────────────────
   storage('token-not-looked-at', {
     bug: 'The storage takes every write.',
@@ -463,6 +575,12 @@ export default defineMutants([
     killedBy: 'D4',
     find: 'args.token < this.#highestToken',
     replace: 'args.token <= this.#highestToken',
+  }),
+  storage('fence-expires', {
+    bug: 'The storage forgets the highest token after a minute.',
+    killedBy: 'D9',
+    find: 'this.#node = node;',
+    replace: 'this.#node = node;\n    setInterval(() => (this.#highestToken = 0), 60_000);',
   }),
   storage('token-of-a-refused-write-remembered', {
     bug: 'The storage remembers the last token, not the highest.',

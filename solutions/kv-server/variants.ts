@@ -9,6 +9,29 @@ const client = file('client.ts');
 const lock = file('lock.ts');
 const lease = file('lease.ts');
 
+/** Makes a method throw unless `condition` holds when it is called. */
+const demand = (edit: typeof lock, signature: string, condition: string, then = '') =>
+  edit(
+    signature,
+    `${signature}\n    if (!(${condition})) throw new Error(${JSON.stringify(`not so: ${condition}`)});${then}`,
+  );
+
+/** Makes the methods of an instance throw when two of their calls overlap. */
+const oneCallAtATime = (edit: typeof lock, methods: readonly string[]) =>
+  edit(
+    'this.#kv = kv;',
+    `this.#kv = kv;
+    let isBusy = false;
+    for (const name of ${JSON.stringify(methods)}) {
+      const method = this[name].bind(this);
+      this[name] = async () => {
+        if (isBusy) throw new Error('two calls at a time');
+        isBusy = true;
+        return method().finally(() => { isBusy = false; });
+      };
+    }`,
+  );
+
 const variants: readonly Variant[] = [
   {
     name: 'hasty-client',
@@ -50,6 +73,7 @@ const variants: readonly Variant[] = [
     name: 'lock-polls-every-second',
     what: 'A client that waits for the lock looks once a second.',
     edit: [lock('await sleep(waitMs * (0.5 + Math.random()));', 'await sleep(1000);')],
+    mayFail: { C6: 'With thirty looks in all, a client may get fewer than five turns.' },
   },
   {
     name: 'tokens-from-zero',
@@ -65,6 +89,66 @@ const variants: readonly Variant[] = [
     name: 'tokens-with-gaps',
     what: 'Fencing tokens grow by ten.',
     edit: [lease('const token = version + 1;', 'const token = (version + 1) * 10;')],
+  },
+  {
+    name: 'renewal-in-doubt-is-false',
+    what: 'A renewal that is answered with maybe gives the lease up.',
+    edit: [
+      lease(
+        'return this.#write({ ...state, beat: ++this.#beats }, version);',
+        `const next = { ...state, beat: ++this.#beats };
+    const { ok } = await this.#kv.put(this.#name, JSON.stringify(next), version);
+    this.#held = ok ? { state: next, version: version + 1 } : undefined;
+    return ok;`,
+      ),
+    ],
+  },
+  {
+    name: 'lock-with-a-queue',
+    what: 'The key lists the clients that want the lock, and the first one holds it, even while it is cut off.',
+    edit: [
+      lock(
+        '',
+        `import { sleep } from 'faultlab/node';
+export default class Lock {
+  constructor(private kv, private options) {}
+  async acquire() {
+    const { name, owner } = this.options;
+    for (;;) {
+      const { queue, version } = await this.read();
+      if (queue[0] === owner) return;
+      if (queue.includes(owner)) await sleep(100);
+      else await this.kv.put(name, JSON.stringify([...queue, owner]), version);
+    }
+  }
+  async release() {
+    const { name, owner } = this.options;
+    for (;;) {
+      const { queue, version } = await this.read();
+      if (queue[0] !== owner) return;
+      if ((await this.kv.put(name, JSON.stringify(queue.slice(1)), version)).ok) return;
+    }
+  }
+  async read() {
+    const { ok, value, version } = await this.kv.get(this.options.name);
+    return ok ? { queue: JSON.parse(value), version } : { queue: [], version: 0 };
+  }
+}`,
+      ),
+    ],
+  },
+  {
+    name: 'strict',
+    what: 'It throws when the grader breaks a promise of the contract.',
+    edit: [
+      demand(client, 'Promise<PutResult> {', 'Number.isInteger(version) && version >= 0'),
+      oneCallAtATime(lock, ['acquire', 'release']),
+      lock('  readonly #owner: string;\n', '  readonly #owner: string;\n  #isWanted = false;\n'),
+      demand(lock, 'acquire(): Promise<void> {', '!this.#isWanted', 'this.#isWanted = true;'),
+      demand(lock, 'release(): Promise<void> {', 'this.#isWanted', 'this.#isWanted = false;'),
+      oneCallAtATime(lease, ['acquire', 'renew', 'release']),
+      demand(lease, 'Promise<number> {', 'this.#leaseMs >= 500 && this.#leaseMs <= 20_000'),
+    ],
   },
   {
     name: 'independent',

@@ -3,249 +3,205 @@
  * belief can be out of date: after a pause it still uses its old token.
  */
 
-import { type Cluster, type NodeId, type RequestOutcome, randomName } from 'faultlab';
+import { type Cluster, type NodeId, randomName } from 'faultlab';
+import { expectResolved } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { STORAGE, type WriteReply } from '../contract.ts';
-import { expectCausalHandover, lastWrites } from './causality.ts';
-import type { ClientMethods, KvServerContract } from './types.ts';
+import { STORAGE } from '../contract.ts';
+import { lastWrites } from './causality.ts';
+import { clientPrograms } from './client-program.ts';
+import { LeaseGrants, RENEW_RULE } from './lease-grants.ts';
+import { ANSWER_WITHIN_MS, LEASE_MS_MIN, TAKEOVER_MS } from './limits.ts';
+import { WRITE_RULE } from './storage.ts';
+import type { ClientMethods, KvServerCluster } from './types.ts';
 
-/** The grant of a lease to a client. */
-interface Grant {
-  readonly client: NodeId;
-  readonly requestedAtMs: number;
-  readonly atMs: number;
-  /** When the client began its last successful acquisition or renewal. */
-  renewedAtMs: number;
+const NEVER_REJECTS = 'acquire, renew and release resolve; they never reject (contract, LeaseLike)';
+
+export interface LeaseOptions {
+  /** @default 500 to 800, by seed */
+  readonly leaseMs?: number;
+  /** @default 'lease' */
+  readonly name?: string;
 }
 
 export class LeaseWorkload {
   /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
   readonly #lockName: string;
-  /** The duration of a lease, which depends on the seed. */
   readonly leaseMs: number;
+  readonly #grants: LeaseGrants;
   /** The token of the lease that each client believes it holds. */
   readonly #tokens = new Map<NodeId, number>();
-  /** The grants, by token. */
-  readonly #grants = new Map<number, Grant>();
-  readonly #lastWrite = new Map<NodeId, { value: string; reply?: WriteReply | null }>();
-  /** The highest token given out, if any. */
-  #highestToken: number | undefined;
+  /** The call of each client that has not ended. */
+  readonly #pending = new Map<NodeId, 'acquire' | 'renew' | 'release'>();
+  /** The value that each client wrote last. */
+  readonly #lastWrites = new Map<NodeId, string>();
   #areClientsRunning = false;
   #writeCount = 0;
   /** The values that the storage has accepted. */
   readonly #written = new Set<string>();
-  /** The client that was given the lock last, unless it has released it. */
-  holder: NodeId | undefined;
 
-  constructor(cluster: Cluster<KvServerContract>) {
+  constructor(cluster: KvServerCluster, { name = 'lease', leaseMs }: LeaseOptions) {
     this.#cluster = cluster;
-    this.#lockName = randomName(cluster, 'lease');
-    this.leaseMs = 500 + 100 * (cluster.seed % 4);
-    cluster.onEmit((node, name, write) => {
-      if (node === STORAGE && name === 'written' && write) this.#written.add(write.value);
+    this.#lockName = randomName(cluster, name);
+    this.leaseMs = leaseMs ?? LEASE_MS_MIN + 100 * (cluster.seed % 4);
+    this.#grants = new LeaseGrants(cluster, this.#lockName, this.leaseMs);
+    const programs = clientPrograms(cluster);
+    cluster.onEmit((node, output, write) => {
+      if (node === STORAGE && output === 'written' && write) this.#written.add(write.value);
     });
     cluster.onBoot((node) => {
-      // After a boot a client knows nothing of its lease.
-      this.#tokens.delete(node);
-      if (this.holder === node) this.holder = undefined;
-      if (this.#areClientsRunning && cluster.clients.includes(node)) {
-        cluster.after(1, () => this.#runClient(node));
-      }
+      this.#forgetLeaseOf(node);
+      this.#pending.delete(node);
+      if (this.#areClientsRunning && cluster.clients.includes(node))
+        programs.after(node, 1, () => this.#runClient(node));
     });
   }
 
-  acquire(client: NodeId, then?: () => void): void {
-    const highestBefore = this.#highestToken;
-    const requestedAtMs = this.#cluster.nowMs;
-    this.#request(client, 'acquireLease', [this.#lockName, this.leaseMs], (outcome) => {
-      const token = outcome.ok ? outcome.value : outcome.error;
-      this.#cluster.expect(outcome.ok && Number.isInteger(token), {
-        kind: 'contract',
-        ruleId: 'no-token',
-        rule: 'acquire resolves to a fencing token, a whole number (contract, LeaseLike)',
-        evidence: `acquire of ${client} ended with ${JSON.stringify(token)}${outcome.ok ? '' : outcome.where}`,
-      });
-      this.#recordGrant(client, token as number, requestedAtMs, highestBefore);
-      then?.();
+  /** The client that was given the lock last, unless it has released it. */
+  get holder(): NodeId | undefined {
+    return this.#grants.holder;
+  }
+
+  acquire(client: NodeId, then?: (token: number) => void): void {
+    const recordGrant = this.#grants.beginAcquire(client);
+    this.#call(client, 'acquire', [this.leaseMs], (token) => {
+      if (typeof token !== 'number' || !Number.isInteger(token))
+        return this.#cluster.fail({
+          kind: 'contract',
+          ruleId: 'no-token',
+          rule: 'acquire resolves to a fencing token, a whole number (contract, LeaseLike)',
+          evidence: `acquire of ${client} ended with ${JSON.stringify(token)}`,
+        });
+      recordGrant(token);
+      this.#tokens.set(client, token);
+      then?.(token);
     });
-  }
-
-  /** Checks and records a grant. A paused client may learn of it late, when its token is stale. */
-  #recordGrant(
-    client: NodeId,
-    token: number,
-    requestedAtMs: number,
-    highestBefore: number | undefined,
-  ): void {
-    const { nowMs } = this.#cluster;
-    const grant = this.#grants.get(token);
-    const isHigher = highestBefore === undefined || token > highestBefore;
-    if (!isHigher || grant !== undefined)
-      this.#cluster.fail({
-        kind: 'safety',
-        ruleId: 'token-order',
-        rule: 'A fencing token is given out once, and is higher than those before (contract, LeaseLike)',
-        evidence: `${client} was given token ${token} at ${formatSeconds(nowMs)}; ${grant ? this.#describeGrant(token) : `before it asked, ${this.#describeGrant(highestBefore)}`}`,
-        lookAt: 'what grows with each holder, and is known to all?',
-        picture: lastWrites(this.#cluster, client),
-      });
-    const previousGrant = highestBefore === undefined ? undefined : this.#grants.get(highestBefore);
-    const event = previousGrant && {
-      client: previousGrant.client,
-      atMs: previousGrant.requestedAtMs,
-      description: 'asked for it',
-    };
-    expectCausalHandover(this.#cluster, client, requestedAtMs, event);
-    this.#grants.set(token, { client, requestedAtMs, atMs: nowMs, renewedAtMs: requestedAtMs });
-    this.#tokens.set(client, token);
-    if (this.#highestToken !== undefined && token < this.#highestToken) return;
-    this.#expectExpired(client);
-    this.#highestToken = token;
-    this.holder = client;
-  }
-
-  /** Checks that the previous holder's lease has expired or was released. */
-  #expectExpired(next: NodeId): void {
-    const { nowMs } = this.#cluster;
-    const { holder } = this;
-    const lease =
-      this.#highestToken === undefined ? undefined : this.#grants.get(this.#highestToken);
-    const isAvailable =
-      !holder || holder === next || !lease || nowMs - lease.renewedAtMs >= this.leaseMs;
-    const hasClockJumped = this.#cluster.faultCount('clock') > 0;
-    if (!isAvailable)
-      this.#cluster.fail({
-        kind: 'safety',
-        ruleId: 'lease-taken',
-        rule: 'A lease that is renewed in time is not taken away (contract, LeaseLike)',
-        evidence: `${holder} ${lease?.renewedAtMs === lease?.requestedAtMs ? 'took' : 'renewed'} its lease of ${this.leaseMs} ms at ${formatSeconds(lease?.renewedAtMs ?? 0)}, and ${next} was given the lock at ${formatSeconds(nowMs)}`,
-        ...(hasClockJumped
-          ? {}
-          : { lookAt: 'since when has the holder been silent, and who sees that?' }),
-        picture: lastWrites(this.#cluster, next),
-      });
-  }
-
-  /** Describes the grant of a token: `c1 was given token 4 at 1.204 s`. */
-  #describeGrant(token: number | undefined): string {
-    const grant = token === undefined ? undefined : this.#grants.get(token);
-    return grant === undefined
-      ? 'no token was given out'
-      : `${grant.client} was given token ${token} at ${formatSeconds(grant.atMs)}`;
   }
 
   release(client: NodeId, then?: () => void): void {
-    if (this.holder === client) this.holder = undefined;
+    this.#forgetLeaseOf(client);
+    this.#call(client, 'release', [], () => then?.());
+  }
+
+  #forgetLeaseOf(client: NodeId): void {
+    if (this.holder === client) this.#grants.holder = undefined;
     this.#tokens.delete(client);
-    this.#request(client, 'releaseLease', [this.#lockName], () => then?.());
   }
 
   renew(client: NodeId, then: (isHeld: boolean) => void): void {
-    const { nowMs } = this.#cluster;
-    const token = this.#tokens.get(client) ?? Number.NaN;
-    const lease = this.#grants.get(token);
-    const highestToken = this.#highestToken ?? token;
-    this.#request(client, 'renewLease', [this.#lockName], (outcome) => {
-      const isHeld = outcome.ok && outcome.value === true;
-      // A higher token was granted before this call began, so this lease was already over.
-      if (isHeld && highestToken > token)
-        this.#cluster.fail({
-          kind: 'safety',
-          ruleId: 'renewed',
-          rule: 'renew tells whether the lock is still held (contract, LeaseLike)',
-          evidence: `${client}, with token ${token}, asked at ${formatSeconds(nowMs)} and was told at ${formatSeconds(this.#cluster.nowMs)} that it still holds the lock; ${this.#describeGrant(highestToken)}`,
-          lookAt: 'what did the server answer to this renewal, and what does that say?',
-          picture: lastWrites(this.#cluster, client),
-        });
-      if (isHeld && lease) lease.renewedAtMs = nowMs;
-      then(isHeld);
+    const recordRenewal = this.#grants.beginRenew(client, this.#tokens.get(client));
+    this.#call(client, 'renew', [], (answer) => {
+      if (answer === true) recordRenewal();
+      then(answer === true);
     });
   }
 
   /** Renews periodically. With a live holder and no message loss, every renewal must succeed. */
   renewEvery(client: NodeId, ms: number): void {
-    this.#cluster.after(ms, () => {
+    clientPrograms(this.#cluster).after(client, ms, () => {
       this.renew(client, (isHeld) => {
         if (isHeld) this.renewEvery(client, ms);
         // Wait a little: if another client took the lock, that is the better finding.
-        else this.#cluster.after(50, () => this.#expectRenewed(client, isHeld, true));
+        else this.#cluster.after(50, () => this.expectRenewed(client, isHeld, true));
       });
     });
   }
 
-  write(client: NodeId, then?: (reply: WriteReply | null) => void): void {
-    const token = this.#tokens.get(client) ?? 0;
-    const write: { value: string; reply?: WriteReply | null } = {
-      value: randomName(this.#cluster, `w${++this.#writeCount}`),
-    };
-    this.#lastWrite.set(client, write);
-    this.#request(client, 'write', [token, write.value], (outcome) => {
-      write.reply = outcome.ok ? (outcome.value as WriteReply | null) : null;
-      then?.(write.reply);
-    });
+  /** Writes with the client's token. The invariant `fence` judges what the storage does. */
+  write(client: NodeId, then?: () => void): void {
+    const value = randomName(this.#cluster, `w${++this.#writeCount}`);
+    this.#lastWrites.set(client, value);
+    this.#request(client, 'write', [this.#tokens.get(client) ?? 0, value], () => then?.());
   }
 
   /** Waits until the client holds the lock. The default allows for the last lease to expire. */
-  expectHolder(client: NodeId, withinMs = this.leaseMs + 2000): void {
-    if (this.#cluster.runUntil(() => this.holder === client, withinMs)) return;
-    this.#cluster.fail({
+  expectHolder(client: NodeId, withinMs?: number): void {
+    this.expectAnyHolder([client], withinMs);
+  }
+
+  expectAnyHolder(clients: readonly NodeId[], withinMs = this.leaseMs + TAKEOVER_MS): NodeId {
+    const holder = () => clients.find((client) => client === this.holder);
+    this.#cluster.runUntil(() => holder() !== undefined, withinMs);
+    return holder() ?? this.failStuck(clients[0] ?? '');
+  }
+
+  failStuck(client: NodeId): never {
+    const call = this.#pending.get(client) ?? 'acquire';
+    const now = formatSeconds(this.#cluster.nowMs);
+    const [problem, lookAt] =
+      call === 'acquire'
+        ? [
+            `${client} wants the lock, and does not have it at ${now}`,
+            this.holder === undefined
+              ? 'nobody holds the lock: how does a waiting client notice that?'
+              : 'how does a waiting client notice that the holder is silent?',
+          ]
+        : [`the ${call} of ${client} has not ended at ${now}`, `what does ${call} wait for?`];
+    return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'lease-stuck',
       rule: 'A lock whose holder is silent goes to somebody who wants it (contract, LeaseLike)',
-      evidence: `${client} wants the lock, and does not have it at ${formatSeconds(this.#cluster.nowMs)}; a lease runs for ${this.leaseMs} ms; the last lease: ${this.#describeGrant(this.#highestToken)}`,
-      lookAt: 'how does a waiting client notice that the holder is silent?',
+      evidence: `${problem}; a lease runs for ${this.leaseMs} ms; ${this.#grants.describeLatest()}`,
+      lookAt,
       picture: lastWrites(this.#cluster, client),
     });
   }
 
+  /** The last write of the current holder must have been accepted. */
   expectWritten(client: NodeId): void {
-    const { value = '', reply } = this.#lastWrite.get(client) ?? {};
-    const isAccepted = this.#written.has(value);
-    this.#cluster.expect(reply?.ok === true && isAccepted, {
+    const value = this.#lastWrites.get(client) ?? '';
+    this.#cluster.expect(this.#written.has(value), {
       kind: 'liveness',
       ruleId: 'write-refused',
-      rule: 'The storage takes the writes of the current holder, and reports them (contract, StorageLike)',
-      evidence: `${client}, with token ${this.#tokens.get(client)}, wrote ${value}; the reply of ${STORAGE} was ${JSON.stringify(reply)}, and it reported ${isAccepted ? 'the write' : 'nothing'}; the last lease: ${this.#describeGrant(this.#highestToken)}`,
+      rule: WRITE_RULE,
+      evidence: `${client}, with token ${this.#tokens.get(client)}, wrote ${value}, and ${STORAGE} has not reported that; ${this.#grants.describeLatest()}`,
       lookAt: 'which tokens are too old, and which one is current?',
     });
   }
 
-  expectRefused(client: NodeId): void {
-    const { value, reply } = this.#lastWrite.get(client) ?? {};
-    this.#cluster.expect(reply?.ok === false, {
-      kind: 'safety',
-      ruleId: 'late-write-taken',
-      rule: 'The storage refuses a token that is older than one it has seen (contract, WriteReply)',
-      evidence: `${client}, with token ${this.#tokens.get(client)}, wrote ${value} after the next holder had written; the reply of ${STORAGE} was ${JSON.stringify(reply)}; the last lease: ${this.#describeGrant(this.#highestToken)}`,
-      lookAt: 'who is able to notice that this writer is late?',
-    });
-  }
-
-  expectRenewal(client: NodeId, expected: boolean): void {
+  /** Renews, and returns the answer; undefined if none comes in time. */
+  awaitRenewal(client: NodeId, withinMs = ANSWER_WITHIN_MS): boolean | undefined {
     let answer: boolean | undefined;
     this.renew(client, (isHeld) => {
       answer = isHeld;
     });
-    this.#cluster.runUntil(() => answer !== undefined, 3000);
-    this.#expectRenewed(client, answer, expected);
+    this.#cluster.runUntil(() => answer !== undefined, withinMs);
+    return answer;
   }
 
-  #expectRenewed(client: NodeId, answer: boolean | undefined, expected: boolean): void {
+  expectRenewal(client: NodeId, expected: boolean): void {
+    this.expectRenewed(client, this.awaitRenewal(client), expected);
+  }
+
+  expectRenewed(client: NodeId, answer: boolean | undefined, expected: boolean): void {
+    if (answer === expected) return;
     const isReleased = this.holder === undefined;
-    if (answer !== expected)
-      this.#cluster.fail({
-        kind: 'safety',
-        ruleId: 'renewed',
-        rule: 'renew tells whether the lock is still held (contract, LeaseLike)',
-        evidence: `renew of ${client} gave ${answer ?? 'nothing within 3 s'}; the last lease: ${this.#describeGrant(this.#highestToken)}${isReleased ? ', and no longer has it' : ''}`,
-        lookAt: expected
-          ? 'who has written to the key of the lock since this holder did, and what was that client entitled to?'
-          : isReleased
-            ? 'what does a client still know of a lock that it has given back?'
-            : 'how does a holder find out that somebody else has the lock?',
-        picture: lastWrites(this.#cluster, client),
-      });
+    this.#cluster.fail({
+      kind: 'safety',
+      ruleId: 'renewed',
+      rule: RENEW_RULE,
+      evidence: `renew of ${client} gave ${answer ?? 'no answer in time'}; ${this.#grants.describeLatest()}${isReleased ? ', and no longer has it' : ''}`,
+      lookAt: expected
+        ? 'who has written to the key of the lock since this holder did, and what was that client entitled to?'
+        : isReleased
+          ? 'what does a client still know of a lock that it has given back?'
+          : 'how does a holder find out that somebody else has the lock?',
+      picture: lastWrites(this.#cluster, client),
+    });
+  }
+
+  /** On a calm network an idle client gets the lease, renews it, and loses it by its release. */
+  expectCalmTurn(client: NodeId): void {
+    const expectCallEnds = () => {
+      const hasEnded = () => !this.#pending.has(client);
+      if (!this.#cluster.runUntil(hasEnded, this.leaseMs + TAKEOVER_MS)) this.failStuck(client);
+    };
+    this.acquire(client);
+    expectCallEnds();
+    this.expectRenewal(client, true);
+    this.release(client);
+    expectCallEnds();
+    this.expectRenewal(client, false);
   }
 
   /**
@@ -259,16 +215,15 @@ export class LeaseWorkload {
   }
 
   #runClient(client: NodeId): void {
-    const pause = (ms: number, then: () => void) => this.#cluster.after(ms, then);
+    const pause = (ms: number, then: () => void) =>
+      clientPrograms(this.#cluster).after(client, ms, then);
     const writeAndRenew = (remaining: number) => {
       if (remaining === 0) {
         this.release(client, () => pause(20, () => this.#runClient(client)));
         return;
       }
       this.write(client, () => {
-        this.renew(client, (isHeld) =>
-          pause(30, () => (isHeld ? writeAndRenew(remaining - 1) : writeAndRenew(0))),
-        );
+        this.renew(client, (isHeld) => pause(30, () => writeAndRenew(isHeld ? remaining - 1 : 0)));
       });
     };
     this.acquire(client, () => writeAndRenew(3));
@@ -284,8 +239,21 @@ export class LeaseWorkload {
       kind: 'liveness',
       ruleId: 'no-work',
       rule: 'Once all faults have ended, holders take turns and their writes are taken',
-      evidence: `${this.#written.size - before} writes were taken in ${formatSeconds(ms)}; the last lease: ${this.#describeGrant(this.#highestToken)}`,
+      evidence: `${this.#written.size - before} writes were taken in ${formatSeconds(ms)}; ${this.#grants.describeLatest()}`,
       lookAt: 'whom does the key of the lock name now, and does that client know?',
+    });
+  }
+
+  #call(
+    client: NodeId,
+    call: 'acquire' | 'renew' | 'release',
+    args: readonly unknown[],
+    done: (result: unknown) => void,
+  ): void {
+    this.#pending.set(client, call);
+    this.#request(client, `${call}Lease`, [this.#lockName, ...args], (result) => {
+      this.#pending.delete(client);
+      done(result);
     });
   }
 
@@ -294,19 +262,20 @@ export class LeaseWorkload {
     client: NodeId,
     method: keyof ClientMethods,
     args: readonly unknown[],
-    done: (outcome: RequestOutcome) => void,
+    done: (result: unknown) => void,
   ): void {
-    if (this.#cluster.isPaused(client)) {
-      this.#cluster.after(50, () => this.#request(client, method, args, done));
-      return;
-    }
-    this.#cluster.request(client, method, args, (outcome) => {
-      this.#cluster.after(0, () => done(outcome));
-    });
+    const [cluster, programs] = [this.#cluster, clientPrograms(this.#cluster)];
+    programs.whenRunning(client, () =>
+      cluster.request(client, method, args, (outcome) => {
+        const what = `the ${method.replace('Lease', '')} of ${client}`;
+        const result = expectResolved(cluster, outcome, what, NEVER_REJECTS);
+        programs.after(client, 0, () => done(result));
+      }),
+    );
   }
 }
 
-/** The lease workload of a run, created on first use. */
-export function leaseWorkload(cluster: Cluster<KvServerContract>): LeaseWorkload {
-  return cluster.state('leases', () => new LeaseWorkload(cluster));
+/** The workload of the lease with this name. It is created on first use, with these options. */
+export function leaseWorkload(cluster: KvServerCluster, options: LeaseOptions = {}): LeaseWorkload {
+  return cluster.state(`lease ${options.name ?? ''}`, () => new LeaseWorkload(cluster, options));
 }

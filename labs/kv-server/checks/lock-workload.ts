@@ -7,11 +7,8 @@ import { type Cluster, type NodeId, randomName } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { GetResult } from '../contract.ts';
 import { expectCausalHandover, type LockEvent, lastWrites } from './causality.ts';
+import { ACQUIRE_WITHIN_MS, HANDOVER_WITHIN_MS } from './limits.ts';
 import type { KvServerContract } from './types.ts';
-
-/** While the network delivers messages, a waiting client gets a free lock within this time. */
-export const ACQUIRE_WITHIN_MS = 4000;
-export const RELEASE_WITHIN_MS = 4000;
 
 export class LockWorkload {
   readonly #cluster: Cluster<KvServerContract>;
@@ -25,9 +22,9 @@ export class LockWorkload {
   /** The question to ask when two clients hold the lock. A scenario may set a more specific one. */
   conflictQuestion = 'how does a client know that the lock is its own?';
 
-  constructor(cluster: Cluster<KvServerContract>) {
+  constructor(cluster: Cluster<KvServerContract>, name: string) {
     this.#cluster = cluster;
-    this.#lockName = randomName(cluster, 'lock');
+    this.#lockName = randomName(cluster, name);
   }
 
   get holder(): NodeId | undefined {
@@ -44,7 +41,7 @@ export class LockWorkload {
           kind: 'safety',
           ruleId: 'mutual-exclusion',
           rule: 'Mutual exclusion: at most one client holds the lock (contract, LockLike)',
-          evidence: `${other.client} has held it since ${formatSeconds(other.sinceMs)};  ${client} was given it at ${formatSeconds(nowMs)}`,
+          evidence: `${other.client} has held it since ${formatSeconds(other.sinceMs)}; ${client} was given it at ${formatSeconds(nowMs)}`,
           lookAt: this.conflictQuestion,
           picture: lastWrites(this.#cluster, client),
         });
@@ -115,13 +112,24 @@ export class LockWorkload {
     if (!this.#cluster.runUntil(() => this.holder === client, withinMs)) this.failStuck();
   }
 
+  /** The holder releases just after a poll, the worst case for a client with a long backoff. */
+  expectQuickHandover(): void {
+    const cluster = this.#cluster;
+    const polls = cluster.count('requests');
+    cluster.runUntil(() => cluster.count('requests') > polls, ACQUIRE_WITHIN_MS);
+    cluster.run(20);
+    this.release(this.holder ?? this.failStuck());
+    if (!cluster.runUntil(() => this.holder !== undefined, HANDOVER_WITHIN_MS))
+      this.failStuck('how soon after a release must somebody look? (handout)');
+  }
+
   failStuck(
     lookAt = 'if the key names a holder, who could take that away, and if not, when do those who wait look again?',
   ): never {
     const pending = [...this.#pending].map(
       ([what, sinceMs]) => `the ${what} since ${formatSeconds(sinceMs)}`,
     );
-    const waiting = [...this.#pending.keys()].map((what) => what.split(' of ')[1] as NodeId);
+    const waiting = [...this.#pending.keys()].map((what) => what.split(' of ')[1] ?? '');
     const silence = this.#cluster.describeSilence(...waiting);
     const holder =
       this.#holder && `${this.#holder.client} since ${formatSeconds(this.#holder.sinceMs)}`;
@@ -152,7 +160,7 @@ export class LockWorkload {
   }
 }
 
-/** The lock workload of a run, created on first use. */
-export function lockWorkload(cluster: Cluster<KvServerContract>): LockWorkload {
-  return cluster.state('holders', () => new LockWorkload(cluster));
+/** The workload of the lock with this name, created on first use. */
+export function lockWorkload(cluster: Cluster<KvServerContract>, name = 'lock'): LockWorkload {
+  return cluster.state(`holders of ${name}`, () => new LockWorkload(cluster, name));
 }

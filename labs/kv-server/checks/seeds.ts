@@ -7,3 +7,4 @@ export const RANDOM = { test: 15, grade: 100 };
 /** Part A has no faults, so it needs fewer seeds. */
 export const SCRIPTED_FEW = { test: 3, grade: 10 };
 export const RANDOM_FEW = { test: 10, grade: 50 };
+export const SWARM = { test: 200, grade: 400 };

@@ -1,4 +1,5 @@
 /** The lab's contract as the grader sees it. */
+import type { Cluster, MessageOf } from 'faultlab';
 import type { Kv, KvOutputs, KvRpcs, WriteReply } from '../contract.ts';
 
 /** The methods of `ClientProgram` in `skeleton/main.ts`. */
@@ -16,3 +17,6 @@ export interface KvServerContract {
   rpcs: KvRpcs;
   outputs: KvOutputs;
 }
+
+export type KvServerCluster = Cluster<KvServerContract>;
+export type KvServerMessage = MessageOf<KvServerContract>;

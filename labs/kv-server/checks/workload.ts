@@ -4,28 +4,19 @@
  * clock.
  */
 
-import {
-  type Actions,
-  type Cluster,
-  clientsOf,
-  type Draw,
-  type NodeId,
-  type NodeIds,
-  randomName,
-  type StepOf,
-  versionedKv,
-} from 'faultlab';
+import { type Cluster, type NodeId, randomName, versionedKv } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
 import { expectResolved } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import type { GetResult, PutResult, Version } from '../contract.ts';
+import { logOf, whyMaybeIsNeedless } from './client-log.ts';
+import { ANSWER_WITHIN_MS } from './limits.ts';
 import type { KvServerContract } from './types.ts';
 
-/** A get or put ends within this time on a network that lets messages through. */
-export const ANSWER_WITHIN_MS = 3000;
-
 const NEVER_REJECTS = 'A get and a put resolve; they never reject (contract, Kv)';
+
+const ERRORS = { get: ['no-key'], put: ['no-key', 'version', 'maybe'] };
 
 export type Input =
   | { readonly kind: 'get'; readonly key: string }
@@ -44,6 +35,15 @@ interface PendingCall {
   readonly client: string;
   readonly input: Input;
   readonly callAt: number;
+}
+
+interface OperationOptions {
+  /** @default 1 */
+  readonly atOnce?: number;
+  /** What a put adds to the version that the client saw last. @default 0 */
+  readonly versionOffset?: number;
+  /** @default a new one */
+  readonly value?: string;
 }
 
 export function describeInput(input: Input): string {
@@ -94,7 +94,7 @@ export class KvWorkload {
     const args = input.kind === 'get' ? [input.key] : [input.key, input.value, input.version];
     const call: PendingCall = {
       node: client,
-      client: this.#pendingCount(client) === 0 ? client : `${client}.2`,
+      client: this.#freeNameOf(client),
       input,
       callAt: this.#cluster.nowMs,
     };
@@ -103,8 +103,11 @@ export class KvWorkload {
       const what = `${client}: ${describeInput(input)}`;
       const result = expectResolved(this.#cluster, outcome, what, NEVER_REJECTS) as Result;
       this.#expectValidResult(client, input, result);
-      if (!result.ok && result.error === 'maybe') this.#history.completeIndeterminate(call, result);
-      else this.#history.complete(call, result);
+      if (!result.ok && result.error === 'maybe') {
+        this.expectRequest(client, input, call.callAt, result);
+        this.#expectDoubt(call);
+        this.#history.completeIndeterminate(call, result);
+      } else this.#history.complete(call, result);
       this.#cluster.after(0, () => then(result));
     });
   }
@@ -113,7 +116,7 @@ export class KvWorkload {
     const isValid =
       result?.ok === true
         ? Number.isInteger(result.version) && (input.kind === 'put' || 'value' in result)
-        : result?.ok === false && ['no-key', 'version', 'maybe'].includes(result.error);
+        : result?.ok === false && ERRORS[input.kind].includes(result.error);
     this.#cluster.expect(isValid, {
       kind: 'contract',
       ruleId: 'unknown-result',
@@ -123,18 +126,54 @@ export class KvWorkload {
     });
   }
 
+  /** Fails unless the client has sent a request since `sinceMs`. Without one, no server is to blame. */
+  expectRequest(client: NodeId, input: Input, sinceMs: number, result: Result | undefined): void {
+    if ((logOf(this.#cluster, client).lastRequestAtMs ?? -1) >= sinceMs) return;
+    this.#cluster.fail({
+      kind: 'safety',
+      ruleId: 'no-request',
+      rule: 'A client asks the server (handout, The contract)',
+      evidence: `${client}: ${describeInput(input)} was answered with ${JSON.stringify(result)}, and the client had sent no request`,
+      lookAt: `where does ${input.kind} in client.ts call the server?`,
+    });
+  }
+
+  #expectDoubt({ node, input, callAt }: PendingCall): void {
+    if (input.kind === 'get') return;
+    const needless = whyMaybeIsNeedless(this.#cluster, {
+      ...input,
+      client: node,
+      callAtMs: callAt,
+    });
+    if (needless === undefined) return;
+    this.#cluster.fail({
+      kind: 'safety',
+      ruleId: 'needless-maybe',
+      rule: 'maybe is allowed only when the answer cannot be known (contract, Kv.put)',
+      evidence: `${node} answered maybe to ${describeInput(input)}, but ${needless.reason}`,
+      lookAt: needless.lookAt,
+      picture: lastCallsOf(this.#cluster, node),
+    });
+  }
+
   /** Waits until all calls are answered. */
-  settle(
+  settle(withinMs?: number, lookAt?: string): void {
+    this.settleClients(this.#cluster.clients, withinMs, lookAt);
+  }
+
+  /** Waits until the calls of these clients are answered. */
+  settleClients(
+    clients: readonly NodeId[],
     withinMs = ANSWER_WITHIN_MS,
     lookAt = 'what does the client do when no reply comes?',
   ): void {
     const { nowMs } = this.#cluster;
-    if (this.#cluster.runUntil(() => this.#history.pending.size === 0, withinMs)) {
+    if (this.#cluster.runUntil(() => this.#pendingOf(...clients).length === 0, withinMs)) {
       this.#cluster.run(1); // lets the completion callbacks run
       return;
     }
-    const [first] = this.#history.pending;
-    const otherCount = this.#history.pending.size - 1;
+    const [first, ...otherCalls] = this.#pendingOf(...clients);
+    const otherCount = otherCalls.length;
     const others =
       otherCount === 0
         ? ''
@@ -152,26 +191,49 @@ export class KvWorkload {
     });
   }
 
-  /** How many calls of a client are pending. */
-  #pendingCount(client: NodeId): number {
-    return [...this.#history.pending].filter(({ node }) => node === client).length;
+  #pendingOf(...clients: readonly NodeId[]): PendingCall[] {
+    return [...this.#history.pending].filter(({ node }) => clients.includes(node));
+  }
+
+  /** The calls of one name in a history never overlap. */
+  #freeNameOf(client: NodeId): string {
+    const taken = this.#pendingOf(client).map((call) => call.client);
+    let name = client;
+    for (let n = 2; taken.includes(name); n++) name = `${client}.${n}`;
+    return name;
   }
 
   /**
    * The client gets a key, or puts it at the version that it saw last, so that some puts conflict.
    * Does nothing if the client is paused or already has `atOnce` calls pending.
    */
-  startOperation(client: NodeId, kind: 'get' | 'put', key: string, atOnce = 1): void {
-    if (this.#pendingCount(client) >= atOnce || this.#cluster.isPaused(client)) return;
+  startOperation(
+    client: NodeId,
+    kind: 'get' | 'put',
+    key: string,
+    options: OperationOptions = {},
+  ): void {
+    const { atOnce = 1, versionOffset = 0, value } = options;
+    if (this.#pendingOf(client).length >= atOnce || this.#cluster.isPaused(client)) return;
     const slot = `${client} ${key}`;
     if (kind === 'get') {
       this.get(client, key, (result) => {
         this.#seenVersions.set(slot, result.ok ? result.version : 0);
       });
     } else {
-      this.put(client, key, this.#seenVersions.get(slot) ?? 0, (result) => {
+      const version = Math.max(0, (this.#seenVersions.get(slot) ?? 0) + versionOffset);
+      const remember = (result: PutResult) => {
         if (result.ok) this.#seenVersions.set(slot, result.version);
-      });
+      };
+      this.put(client, key, version, remember, value);
+    }
+  }
+
+  /** Gets every key that was used, which shows the puts that took effect after their answer. */
+  readAllKeys(): void {
+    for (const key of new Set(this.#history.operations.map(({ input }) => input.key))) {
+      this.get(this.#cluster.ids.c1, key);
+      this.settle();
     }
   }
 
@@ -204,47 +266,6 @@ export class KvWorkload {
       });
     }
   }
-
-  /** Checks that no put resolved to `maybe`. Valid only if no message was lost. */
-  expectNoMaybe(): void {
-    const [first] = this.#history.completed.filter(({ outcome }) => outcome === 'unknown');
-    this.#cluster.expect(first === undefined, {
-      kind: 'safety',
-      ruleId: 'needless-maybe',
-      rule: 'maybe is allowed only when the answer cannot be known (contract, Kv.put)',
-      evidence: `nothing was lost, and ${first?.client} was told maybe for ${first && describeInput(first.input)}`,
-      lookAt: 'after which replies is there still any doubt?',
-    });
-  }
-}
-
-interface OperationStep {
-  readonly client: NodeId;
-  readonly kind: 'get' | 'put';
-  /** A placeholder such as `k1`, which `randomName` maps to the key of this run. */
-  readonly key: string;
-  readonly atOnce: number;
-}
-
-export const actions = {
-  ask: (cluster, { client, kind, key, atOnce }: OperationStep) =>
-    kvWorkload(cluster).startOperation(client, kind, randomName(cluster, key), atOnce),
-} satisfies Actions;
-
-/** Draws calls as steps of a plan, so that a failing run can be shrunk. */
-export function drawOperations(
-  [draw, ids]: readonly [Draw, NodeIds],
-  { keys, durationMs, atOnce = 1 }: { keys: number; durationMs: number; atOnce?: 1 | 2 },
-): StepOf<typeof actions>[] {
-  const steps: StepOf<typeof actions>[] = [];
-  const clients = clientsOf(ids);
-  // Each client gets a step about every 25 ms.
-  for (let atMs = 1; atMs < durationMs; atMs += draw.int(1, Math.ceil(50 / clients.length))) {
-    const client = draw.pick(clients);
-    const kind = draw.pick(['get', 'put'] as const);
-    steps.push({ atMs, do: 'ask', client, kind, key: `k${draw.int(1, keys)}`, atOnce });
-  }
-  return steps;
 }
 
 /** The key-value workload of a run, created on first use. */

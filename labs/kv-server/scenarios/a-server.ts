@@ -1,17 +1,21 @@
 /** Part A: a server and a client on a reliable network. */
 
-import { type Draw, type NodeId, planned, randomName, type Scenario } from 'faultlab';
+import { type Draw, planned, randomName, type Scenario } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
+import { logOf } from '../checks/client-log.ts';
+import { actions, drawOperations } from '../checks/operations.ts';
 import { RANDOM_FEW, SCRIPTED_FEW } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
-import {
-  actions,
-  describeInput,
-  drawOperations,
-  type Input,
-  kvWorkload,
-} from '../checks/workload.ts';
+import { describeInput, type Input, kvWorkload } from '../checks/workload.ts';
 import type { GetResult, PutResult, Version } from '../contract.ts';
+
+/** A call, and its answer. */
+type Step = readonly [Input, GetResult | PutResult];
+
+/** Names that every plain object inherits, and texts that look like something else. */
+const TRICKY_TEXTS = ['constructor', 'toString', '__proto__', '', '7', '07', 'null', '{"a":"\n"}'];
+/** Two texts that look the same, and two long ones that differ only at the end. */
+const SIMILAR_TEXTS = ['\u00e9', 'e\u0301', ...['a', 'b'].map((end) => 'x'.repeat(300) + end)];
 
 export const server: readonly Scenario<KvServerContract>[] = [
   {
@@ -20,8 +24,7 @@ export const server: readonly Scenario<KvServerContract>[] = [
     points: 5,
     nodes: { n: 1, c: 2 },
     seeds: SCRIPTED_FEW,
-    lookAt:
-      'which version does a key have before it is ever written, and after its first put? (contract)',
+    lookAt: 'what did client.ts send, what did server.ts reply, and what did client.ts return?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { clients, draw } = cluster;
@@ -31,15 +34,13 @@ export const server: readonly Scenario<KvServerContract>[] = [
         randomString(draw, 40),
       ];
       const [x, y, longValue] = [workload.newValue(), workload.newValue(), randomString(draw, 100)];
-      // A key that every plain object inherits.
-      const inheritedKey = draw.pick(['constructor', 'toString', 'hasOwnProperty', '__proto__']);
       const noKey = { ok: false, error: 'no-key' } as const;
       const wrongVersion = { ok: false, error: 'version' } as const;
       const get = (key: string): Input => ({ kind: 'get', key });
       const put = (key: string, value: string, version: Version): Input => {
         return { kind: 'put', key, value, version };
       };
-      const steps: [Input, GetResult | PutResult][] = [
+      const steps: Step[] = [
         [get(a), noKey],
         [put(a, x, 3), noKey],
         [put(a, x, 0), { ok: true, version: 1 }],
@@ -52,26 +53,48 @@ export const server: readonly Scenario<KvServerContract>[] = [
         [get(b), { ok: true, value: '', version: 1 }],
         [put(unusualKey, longValue, 0), { ok: true, version: 1 }],
         [get(unusualKey), { ok: true, value: longValue, version: 1 }],
-        [get(inheritedKey), noKey],
-        [put(inheritedKey, x, 0), { ok: true, version: 1 }],
-        [get(inheritedKey), { ok: true, value: x, version: 1 }],
+        // A put of the value that is there already is a put like any other.
+        [put(a, y, 2), { ok: true, version: 3 }],
+        [put(a, y, 2), wrongVersion],
+        [put(b, x, 0), wrongVersion],
+        [put(b, x, 1), { ok: true, version: 2 }],
+        [put(b, '', 2), { ok: true, version: 3 }],
+        [get(b), { ok: true, value: '', version: 3 }],
+        ...[...TRICKY_TEXTS, ...SIMILAR_TEXTS, a.toUpperCase(), ` ${a} `].flatMap(
+          (text): Step[] => [
+            [put(text, x, 1), noKey],
+            [get(text), noKey],
+            [put(text, text, 0), { ok: true, version: 1 }],
+            [get(text), { ok: true, value: text, version: 1 }],
+            [get(a), { ok: true, value: y, version: 3 }],
+          ],
+        ),
       ];
       for (const [i, [input, expected]] of steps.entries()) {
         // The clients alternate, so each reads what the other wrote.
-        const client = clients[i % clients.length] as NodeId;
+        const client = i % 2 === 0 ? cluster.ids.c1 : cluster.ids.c2;
+        const callAtMs = cluster.nowMs;
         let answer: GetResult | PutResult | undefined;
         workload.call(client, input, (result) => {
           answer = result;
         });
         workload.settle();
-        if (!matchesExpected(answer, expected))
-          cluster.fail({
-            kind: 'safety',
-            ruleId: 'wrong-answer',
-            rule: 'A call sees what was done before it, by whichever client (contract, Kv)',
-            evidence: `${client}: ${describeInput(input)} was answered with ${JSON.stringify(answer)}, not ${JSON.stringify(expected)}`,
-            picture: lastCallsOf(cluster, ...clients),
-          });
+        if (matchesExpected(answer, expected)) continue;
+        workload.expectRequest(client, input, callAtMs, answer);
+        const isReplyRight = matchesExpected(
+          logOf(cluster, client).lastReply?.message.body,
+          expected,
+        );
+        cluster.fail({
+          kind: 'safety',
+          ruleId: 'wrong-answer',
+          rule: 'A call sees what was done before it, by whichever client (contract, Kv)',
+          evidence: `${client}: ${describeInput(input)} was answered with ${JSON.stringify(answer)}, not ${JSON.stringify(expected)}`,
+          lookAt: isReplyRight
+            ? 'the reply of the server was right: what does client.ts make of it?'
+            : 'is the request what the caller asked for? If so, which case of contract.ts is it for server.ts?',
+          picture: lastCallsOf(cluster, ...clients),
+        });
       }
     },
   },
@@ -125,17 +148,13 @@ export const server: readonly Scenario<KvServerContract>[] = [
         rule: 'On a calm network a call costs one request (handout, The contract)',
         evidence: `${workload.completedCount} calls cost ${requests} requests`,
       });
-      workload.expectNoMaybe();
     },
   },
 ];
 
-function matchesExpected(
-  answer: GetResult | PutResult | undefined,
-  expected: GetResult | PutResult,
-) {
-  const fields = { ...answer } as Record<string, unknown>;
-  return Object.entries(expected).every(([name, value]) => fields[name] === value);
+function matchesExpected(answer: unknown, expected: GetResult | PutResult): boolean {
+  const fields = new Map(Object.entries(answer ?? {}));
+  return Object.entries(expected).every(([name, value]) => fields.get(name) === value);
 }
 
 /** A random string: any string is a valid key or value. */

@@ -1,46 +1,13 @@
 /** Part B: requests and replies get lost, or come late. What may a client promise? */
 
-import {
-  type Actions,
-  type Cluster,
-  clientsOf,
-  type NodeId,
-  planned,
-  randomName,
-  type Scenario,
-  type WireMessage,
-} from 'faultlab';
-import { timedFault } from '../../kit/faults.ts';
+import { type Cluster, type NodeId, planned, randomName, type Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
+import { actions, drawOperations } from '../checks/operations.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
 import type { KvServerContract } from '../checks/types.ts';
-import { actions, drawOperations, kvWorkload } from '../checks/workload.ts';
-import { type GetResult, type PutResult, SERVER } from '../contract.ts';
-
-/** A call ends within this time on a network that takes half a second each way. */
-const SLOW_ANSWER_WITHIN_MS = 10_000;
-
-const isPut = (message: WireMessage, kind: WireMessage['kind']) =>
-  message.kind === kind && message.method === 'put';
-
-/** Drops the first message that `matches`, or delays it by `action` ms. Others are unaffected. */
-function dropOrDelayFirst(
-  cluster: Cluster<KvServerContract>,
-  matches: (message: WireMessage) => boolean,
-  action: 'drop' | number,
-): void {
-  let isFirst = true;
-  cluster.filter((message) => {
-    if (!isFirst || !matches(message)) return undefined;
-    isFirst = false;
-    const what =
-      message.kind === 'reply'
-        ? `the reply to the ${message.method} of ${message.to}`
-        : `the ${message.method} of ${message.from}`;
-    cluster.note(`${what} ${action === 'drop' ? 'is lost' : `takes ${action} ms`}`);
-    return action;
-  });
-}
+import { kvWorkload } from '../checks/workload.ts';
+import type { GetResult, PutResult } from '../contract.ts';
 
 /** Puts once and waits for the answer. */
 function putOnce(
@@ -56,22 +23,6 @@ function putOnce(
   workload.settle();
   return answer;
 }
-
-interface NodeArgs {
-  readonly node: NodeId;
-}
-
-const faults = {
-  ...actions,
-  stall: timedFault(
-    (cluster, { node }: NodeArgs) => cluster.pause(node),
-    (cluster, { node }) => cluster.resume(node),
-  ),
-  cutOff: timedFault(
-    (cluster, { node }: NodeArgs) => cluster.isolate(node),
-    (cluster) => cluster.heal(),
-  ),
-} satisfies Actions;
 
 export const network: readonly Scenario<KvServerContract>[] = [
   {
@@ -121,7 +72,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
   {
     id: 'B3',
     title: 'the reply to a first attempt, and a success, are reported as definite',
-    points: 4,
+    points: 3,
     nodes: { n: 1, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'after which replies is there still any doubt?',
@@ -159,7 +110,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
   {
     id: 'B4',
     title: 'a request that arrives late makes no earlier answer wrong',
-    points: 4,
+    points: 3,
     nodes: { n: 1, c: 2 },
     seeds: SCRIPTED,
     lookAt:
@@ -228,145 +179,6 @@ export const network: readonly Scenario<KvServerContract>[] = [
       cluster.network({ tailChance: 0 });
       workload.settle();
       workload.expectPuts();
-      workload.expectLinearizable();
-    },
-  },
-  {
-    id: 'B5',
-    title: 'a server that is away for five seconds is not flooded, and is found again',
-    points: 2,
-    nodes: { n: 1, c: 4 },
-    seeds: SCRIPTED,
-    lookAt: 'what does a client tell its caller when the server comes back?',
-    run(cluster) {
-      const { c1 } = cluster.ids;
-      const workload = kvWorkload(cluster);
-      const key = randomName(cluster, 'a');
-      workload.put(c1, key, 0);
-      workload.settle();
-      cluster.isolate(SERVER);
-      const before = cluster.count('requests');
-      for (const client of cluster.clients) workload.get(client, key);
-      cluster.run(5000);
-      const requestsPerCall = (cluster.count('requests') - before) / cluster.clients.length;
-      cluster.expect(requestsPerCall <= 50, {
-        kind: 'contract',
-        ruleId: 'flood',
-        rule: 'A call sends at most 50 requests while the server is away for 5 s (handout, The contract)',
-        evidence: `${requestsPerCall} requests for each of ${cluster.clients.length} calls`,
-        lookAt:
-          'how long does a client wait before it tries again, and before the time after that?',
-      });
-      cluster.heal();
-      workload.settle();
-      workload.expectPuts();
-      workload.expectLinearizable();
-    },
-  },
-  {
-    id: 'B6',
-    title: 'through loss, delays and pauses the answers are true',
-    points: 3,
-    nodes: { n: 1, c: 5 },
-    seeds: RANDOM,
-    lookAt: 'which reply belongs to which attempt, and what had the others done by then?',
-    ...planned(faults, (draw, ids) => [
-      {
-        atMs: 0,
-        do: 'network',
-        profile: {
-          dropChance: draw.pick([0.05, 0.2, 0.4]),
-          tailChance: draw.pick([0.05, 0.3]),
-          tailMs: draw.pick([300, 1500]),
-        },
-      },
-      ...Array.from({ length: 6 }, (_, i) => ({
-        atMs: 10 + i,
-        do: draw.pick(['stall', 'cutOff'] as const),
-        inMs: draw.int(100, 3500),
-        forMs: draw.int(50, 700),
-        node: draw.pick([SERVER, draw.pick(clientsOf(ids))]),
-      })),
-      ...drawOperations([draw, ids], { keys: 2, durationMs: 4000, atOnce: 2 }),
-    ]),
-    run(cluster) {
-      const workload = kvWorkload(cluster);
-      cluster.heal();
-      for (const node of [...cluster.nodes, ...cluster.clients]) cluster.resume(node);
-      cluster.network({ dropChance: 0, tailChance: 0 });
-      workload.settle();
-      workload.expectPuts();
-      workload.expectLinearizable();
-    },
-  },
-  {
-    id: 'B7',
-    title: 'a network that takes half a second each way is slow, not broken',
-    points: 3,
-    nodes: { n: 1, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: 'what does the client know after a timeout that it did not know before?',
-    run(cluster) {
-      const workload = kvWorkload(cluster);
-      const key = randomName(cluster, 'a');
-      workload.put(cluster.ids.c1, key, 0);
-      workload.settle();
-      cluster.network({ minMs: 500, typicalMs: 550, tailChance: 0 });
-      for (const client of cluster.clients) {
-        workload.put(client, client, 0);
-        workload.get(client, key);
-      }
-      workload.settle(
-        SLOW_ANSWER_WITHIN_MS,
-        'when does a reply come here, and which attempt still waits for one?',
-      );
-      cluster.network({ minMs: 1, typicalMs: 3 });
-      cluster.run(1000);
-      workload.expectPuts();
-      workload.expectLinearizable();
-    },
-  },
-  {
-    id: 'B8',
-    title: 'when two clients write the same value, neither claims the put of the other',
-    points: 2,
-    nodes: { n: 1, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: 'a client finds its own value under the key: who else could have written that?',
-    run(cluster) {
-      const { c1, c2, c3 } = cluster.ids;
-      const workload = kvWorkload(cluster);
-      const key = randomName(cluster, 'a');
-      for (let version = 0; version < 3; version++) {
-        const value = workload.newValue();
-        const winners: string[] = [];
-        const put = (client: NodeId) => {
-          workload.put(
-            client,
-            key,
-            version,
-            (result) => void (result.ok && winners.push(client)),
-            value,
-          );
-        };
-        dropOrDelayFirst(
-          cluster,
-          (message) => isPut(message, 'request') && message.from === c1,
-          'drop',
-        );
-        put(c1);
-        cluster.run(20);
-        put(c2);
-        workload.settle();
-        cluster.expect(winners.length === 1, {
-          kind: 'safety',
-          ruleId: 'one-winner',
-          rule: 'Exactly one of the puts that name the same version happens (contract, PutArgs)',
-          evidence: `${c1} and ${c2} put ${key}=${value} at version ${version}; the first request of ${c1} was lost, and ${winners.join(' and ') || 'nobody'} ${winners.length > 1 ? 'were' : 'was'} told ok`,
-        });
-        workload.get(c3, key);
-        workload.settle();
-      }
       workload.expectLinearizable();
     },
   },

@@ -1,19 +1,24 @@
 /** Part C: a lock that is stored under a single key. Its holders never crash. */
 
-import { planned, type Scenario, type WireMessage } from 'faultlab';
-import { ACQUIRE_WITHIN_MS, lockWorkload } from '../checks/lock-workload.ts';
+import { planned, type Scenario } from 'faultlab';
+import {
+  ACQUIRE_WITHIN_MS,
+  ANSWER_WITHIN_MS,
+  POLLS_PER_S_MAX,
+  TURNS_MIN,
+} from '../checks/limits.ts';
+import { lockWorkload } from '../checks/lock-workload.ts';
+import { expectPatience } from '../checks/request-rates.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { isPut } from '../checks/single-faults.ts';
 import type { KvServerContract } from '../checks/types.ts';
-import { ANSWER_WITHIN_MS } from '../checks/workload.ts';
 import { SERVER } from '../contract.ts';
-
-const isPutReply = (message: WireMessage) => message.kind === 'reply' && message.method === 'put';
 
 export const lock: readonly Scenario<KvServerContract>[] = [
   {
     id: 'C1',
     title: 'five clients take turns, and never two at a time',
-    points: 4,
+    points: 3,
     nodes: { n: 1, c: 5 },
     seeds: SCRIPTED,
     lookAt: 'two clients find the lock free at the same time: who decides?',
@@ -26,7 +31,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
   {
     id: 'C2',
     title: 'a client that took the lock and was never told still has it',
-    points: 5,
+    points: 4,
     nodes: { n: 1, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'put said maybe: who knows the truth?',
@@ -34,7 +39,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       const { c1, c2 } = cluster.ids;
       const workload = lockWorkload(cluster);
       let lost = 0;
-      cluster.filter((message) => (isPutReply(message) && lost++ === 0 ? 'drop' : undefined));
+      cluster.filter((message) => (isPut(message, 'reply') && lost++ === 0 ? 'drop' : undefined));
       workload.acquire(c1);
       workload.expectHolder(c1);
       workload.acquire(c2);
@@ -48,7 +53,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
   {
     id: 'C3',
     title: 'a lock whose release was not confirmed is still freed, and only once',
-    points: 5,
+    points: 4,
     nodes: { n: 1, c: 3 },
     seeds: SCRIPTED,
     lookAt: 'who may hold the lock by the time a release is retried?',
@@ -59,11 +64,13 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       workload.expectHolder(c1);
       workload.acquire(c2);
       workload.acquire(c3);
-      // However rarely the others poll, c1 gets no reply to its release until one of them holds the
-      // lock.
-      cluster.filter((message) => {
-        const isFree = workload.holder === undefined;
-        return isPutReply(message) && message.to === c1 && isFree ? 'drop' : undefined;
+      // However rarely the others poll, c1 hears nothing of its successful put until one of them
+      // holds the lock. Earlier puts may fail, if waiting clients write to the key as well.
+      let hasWritten = false;
+      cluster.filter(({ kind, method, to, body }) => {
+        if (kind !== 'reply' || method !== 'put' || to !== c1) return undefined;
+        hasWritten ||= body?.ok;
+        return hasWritten && workload.holder === undefined ? 'drop' : undefined;
       });
       workload.release(c1);
       cluster.note(`${c1} releases the lock, and hears no reply to its puts`);
@@ -88,7 +95,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
   {
     id: 'C4',
     title: 'through loss and delays there is one holder at a time, and in the end none',
-    points: 5,
+    points: 3,
     nodes: { n: 1, c: 4 },
     seeds: RANDOM,
     lookAt: 'what can have happened between the get and the put?',
@@ -114,7 +121,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
   {
     id: 'C5',
     title: 'waiting clients ask rarely, and still get a free lock soon',
-    points: 4,
+    points: 3,
     nodes: { n: 1, c: 5 },
     seeds: SCRIPTED,
     lookAt: 'how often does a client look while the lock is taken?',
@@ -125,28 +132,14 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       workload.expectHolder(c1);
       for (const client of cluster.clients.slice(1)) workload.acquire(client);
       cluster.run(1000);
-      const before = cluster.count('requests');
-      cluster.run(3000);
-      const perSecond = (cluster.count('requests') - before) / 3 / 4;
-      cluster.expect(perSecond <= 30, {
-        kind: 'contract',
-        ruleId: 'impatient',
-        rule: 'A client waiting for a lock sends at most 30 requests a second (handout, The contract)',
-        evidence: `${perSecond.toFixed(1)} requests a second from each of four waiting clients`,
-      });
-      // Release just after a poll, which is the worst case for a client with a long backoff.
-      const polls = cluster.count('requests');
-      cluster.runUntil(() => cluster.count('requests') > polls, ACQUIRE_WITHIN_MS);
-      cluster.run(20);
-      workload.release(c1);
-      if (!cluster.runUntil(() => workload.holder !== undefined, 1500))
-        workload.failStuck('how soon after a release must somebody look? (handout)');
+      expectPatience(cluster, { ms: 3000, perSecondMax: POLLS_PER_S_MAX });
+      for (const _waiter of cluster.clients.slice(1)) workload.expectQuickHandover();
     },
   },
   {
     id: 'C6',
     title: 'nobody waits forever',
-    points: 4,
+    points: 3,
     nodes: { n: 1, c: 4 },
     seeds: SCRIPTED,
     lookAt: 'who is faster: the client that has just released the lock, or one that waits?',
@@ -156,11 +149,11 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       workload.settle();
       for (const client of cluster.clients) {
         const turns = workload.turns.get(client) ?? 0;
-        cluster.expect(turns >= 5, {
+        cluster.expect(turns >= TURNS_MIN, {
           kind: 'liveness',
           ruleId: 'starved',
           rule: 'Four clients that contend for 30 s all get their turns (handout, The contract)',
-          evidence: `${client} had ${turns} turns; in all: ${[...workload.turns].map(([id, n]) => `${id} ${n}`).join(', ')}; at least 5 are expected`,
+          evidence: `${client} had ${turns} turns; in all: ${[...workload.turns].map(([id, n]) => `${id} ${n}`).join(', ')}; at least ${TURNS_MIN} are expected`,
         });
       }
     },

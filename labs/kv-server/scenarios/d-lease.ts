@@ -1,6 +1,6 @@
 /** Part D: holders stop, crash, and come back. A lease ends, and a fence keeps late writers out. */
 
-import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Actions, type Cluster, planned, type Scenario } from 'faultlab';
 import { leaseWorkload } from '../checks/lease-workload.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
@@ -20,14 +20,14 @@ export const lease: readonly Scenario<KvServerContract>[] = [
   {
     id: 'D1',
     title: 'holders take turns, and each token is higher than the one before',
-    points: 5,
+    points: 4,
     nodes: { n: 1, s: 1, c: 3 },
     seeds: SCRIPTED,
     lookAt: 'what grows with each holder, and is known to all?',
     run(cluster) {
       const workload = leaseWorkload(cluster);
       for (let turn = 0; turn < 9; turn++) {
-        const client = cluster.clients[turn % 3] as NodeId;
+        const client = cluster.clients[turn % 3] ?? '';
         workload.acquire(client);
         workload.expectHolder(client);
         workload.write(client);
@@ -41,7 +41,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
   {
     id: 'D2',
     title: 'the lease of a crashed holder ends, and another client gets the lock',
-    points: 6,
+    points: 4,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'how does a waiting client notice that the holder is silent?',
@@ -73,7 +73,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
   {
     id: 'D3',
     title: 'a holder that renews in time keeps the lock, whatever the wall clocks say',
-    points: 5,
+    points: 4,
     nodes: { n: 1, s: 1, c: 3 },
     seeds: SCRIPTED,
     lookAt: 'which clock says that a lease is over, and whose?',
@@ -101,7 +101,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
   {
     id: 'D4',
     title: 'a holder that was paused beyond its lease does no damage when it continues',
-    points: 6,
+    points: 5,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'who is able to notice that this writer is late?',
@@ -119,9 +119,8 @@ export const lease: readonly Scenario<KvServerContract>[] = [
       cluster.run(100);
       workload.expectWritten(c2);
       cluster.resume(c1);
-      workload.write(c1); // c1 still believes that it holds the lease
+      workload.write(c1); // c1 still believes that it holds the lease; `fence` judges the reply
       cluster.run(200);
-      workload.expectRefused(c1);
       // On even seeds the client must retry, and the reply to a retry is less conclusive.
       let shouldDrop = cluster.seed % 2 === 0;
       cluster.filter((message) => {
@@ -146,7 +145,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
   {
     id: 'D5',
     title: 'delayed writes are refused once the lock has a new holder',
-    points: 4,
+    points: 3,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'what does the storage remember, and since when?',
@@ -195,7 +194,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
   {
     id: 'D6',
     title: 'through crashes, pauses, loss and clock jumps the fence holds, and work continues',
-    points: 4,
+    points: 2,
     nodes: { n: 1, s: 1, c: 4 },
     seeds: RANDOM,
     lookAt: 'what is true of a holder when its write arrives?',

@@ -24,7 +24,7 @@ export default class Client implements Kv {
 
   /** @see Kv.put */
   async put(key: string, value: string, version: Version): Promise<PutResult> {
-    // TODO(A): make one call.
+    // TODO(A): make one call, as get does, and return its reply.
     // TODO(B): and when no reply comes? What may be promised then?
     void [key, value, version];
     return { ok: false, error: 'maybe' };

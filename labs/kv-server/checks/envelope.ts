@@ -1,0 +1,90 @@
+/** The clusters, faults and inputs that the contract allows, part by part. */
+
+import type { Envelope } from 'faultlab';
+import { CLOCK_JUMP_MS, LATE_MS } from './limits.ts';
+
+/** One get or put. */
+export type CallInput = {
+  readonly kind: 'get' | 'put';
+  readonly key: string;
+  /** What a put adds to the version that its client saw last. */
+  readonly versionOffset: number;
+  /** Whether other puts have the same value. */
+  readonly hasCommonValue: boolean;
+};
+
+/** A client takes the lock so many times. */
+export type LockInput = {
+  readonly turns: number;
+  readonly holdMs: number;
+  readonly restMs: number;
+};
+
+/** A client takes the lease, and writes and renews so many times. */
+export type LeaseInput = {
+  readonly renewals: number;
+  /** The pause before each renewal, in lengths of the lease. Beyond 1, the lease may be lost. */
+  readonly pauseInLeases: number;
+  /** Whether it releases the lease: even one that it knows to be lost, or never, so that it expires. */
+  readonly releases: 'always' | 'ifHeld' | 'never';
+};
+
+const ROLES = { n: 'server', s: 'storage service', c: 'client' };
+const LONGEST_FAULT_MS = 10_000;
+const NETWORK_FAULTS = { partition: {}, oneWayCut: {}, loss: {}, delay: { maxMs: LATE_MS } };
+
+export const callEnvelope: Envelope<CallInput> = {
+  sizes: [
+    { n: 1, c: 2 },
+    { n: 1, c: 3 },
+    { n: 1, c: 1 },
+    { n: 1, c: 5 },
+  ],
+  roles: ROLES,
+  faults: { ...NETWORK_FAULTS, pause: { of: ['n', 'c'] } },
+  longestFaultMs: LONGEST_FAULT_MS,
+  inputs: {
+    kind: ['get', 'put', 'put'],
+    key: ['k1', 'k1', 'k2'],
+    versionOffset: [0, 0, 0, 1, -1],
+    hasCommonValue: [false, true],
+  },
+};
+
+export const lockEnvelope: Envelope<LockInput> = {
+  // Twelve clients have names such as c1 and c12, of which one begins with the other.
+  sizes: [...callEnvelope.sizes, { n: 1, c: 12 }],
+  roles: ROLES,
+  faults: callEnvelope.faults,
+  longestFaultMs: LONGEST_FAULT_MS,
+  inputs: { turns: [1, 2, 3], holdMs: [0, 20, 300, 1500], restMs: [0, 0, 100] },
+};
+
+export const leaseEnvelope: Envelope<LeaseInput> = {
+  sizes: [
+    { n: 1, s: 1, c: 2 },
+    { n: 1, s: 1, c: 3 },
+    { n: 1, s: 1, c: 1 },
+    { n: 1, s: 1, c: 2 },
+    { n: 1, s: 1, c: 5 },
+  ],
+  roles: ROLES,
+  faults: {
+    ...NETWORK_FAULTS,
+    pause: { of: ['n', 's', 'c'] },
+    crash: { of: ['c'] },
+    clockJump: { of: ['n', 's', 'c'], maxMs: CLOCK_JUMP_MS },
+  },
+  longestFaultMs: LONGEST_FAULT_MS,
+  inputs: {
+    renewals: [0, 1, 2, 5],
+    pauseInLeases: [0, 0.25, 0.25, 1.05, 1.5],
+    releases: ['always', 'ifHeld', 'never'],
+  },
+};
+
+export const envelope: Envelope = {
+  ...leaseEnvelope,
+  sizes: [...lockEnvelope.sizes, ...leaseEnvelope.sizes],
+  inputs: { ...callEnvelope.inputs, ...lockEnvelope.inputs, ...leaseEnvelope.inputs },
+};

@@ -1,0 +1,151 @@
+/** Records who was given a lease and when, and checks each grant and each renewal. */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import { expectCausalHandover, lastWrites } from './causality.ts';
+import type { KvServerCluster, KvServerContract } from './types.ts';
+
+export const RENEW_RULE = 'renew tells whether the lock is still held (contract, LeaseLike)';
+
+interface Grant {
+  readonly token: number;
+  readonly client: NodeId;
+  readonly requestedAtMs: number;
+  readonly atMs: number;
+  /** The earliest moment at which the lease can have begun. */
+  readonly takenAtMs: number;
+  /** When the client began its last successful renewal. */
+  renewedAtMs?: number;
+}
+
+interface LastPut {
+  readonly client: NodeId;
+  readonly version: number;
+  readonly atMs: number;
+}
+
+const lastPutsOf = (run: Pick<InvariantContext, 'state'>) =>
+  run.state('last puts', () => new Map<string, LastPut>());
+
+/** Records the last put that has happened to each key. It checks nothing. */
+export function recordLastPuts(): Invariant<KvServerContract> {
+  return {
+    name: 'last puts',
+    onSend(message, context) {
+      if (message.kind !== 'reply' || message.method !== 'put' || !message.body?.ok) return;
+      const [key, version] = [message.args?.key, message.body.version];
+      const puts = lastPutsOf(context);
+      // A server may repeat its reply to a put that happened long ago.
+      if (version > (puts.get(key)?.version ?? 0))
+        puts.set(key, { client: message.to, version, atMs: context.nowMs });
+    },
+  };
+}
+
+/** `c1 was given token 4 at 1.204 s` */
+const describeGrant = (grant: Grant | undefined) =>
+  grant === undefined
+    ? 'no token was given out'
+    : `${grant.client} was given token ${grant.token} at ${formatSeconds(grant.atMs)}`;
+
+export class LeaseGrants {
+  readonly #cluster: KvServerCluster;
+  readonly #key: string;
+  readonly #leaseMs: number;
+  readonly #byToken = new Map<number, Grant>();
+  /** The grant with the highest token. */
+  #latest: Grant | undefined;
+  /** The client that was given the lock last, unless it has released it or restarted. */
+  holder: NodeId | undefined;
+
+  constructor(cluster: KvServerCluster, key: string, leaseMs: number) {
+    this.#key = key;
+    this.#cluster = cluster;
+    this.#leaseMs = leaseMs;
+  }
+
+  describeLatest(): string {
+    return `the last lease: ${describeGrant(this.#latest)}`;
+  }
+
+  /**
+   * Notes that a client asks for the lease, and returns the function that checks its token. A paused
+   * client may learn of its grant late, when the token is stale.
+   */
+  beginAcquire(client: NodeId): (token: number) => void {
+    const cluster = this.#cluster;
+    const [previous, requestedAtMs] = [this.#latest, cluster.nowMs];
+    return (token) => {
+      const same = this.#byToken.get(token);
+      if (same !== undefined || (previous !== undefined && token < previous.token))
+        cluster.fail({
+          kind: 'safety',
+          ruleId: 'token-order',
+          rule: 'A fencing token is given out once, and is higher than those before (contract, LeaseLike)',
+          evidence: `${client} was given token ${token} at ${formatSeconds(cluster.nowMs)}; ${same ? describeGrant(same) : `before it asked, ${describeGrant(previous)}`}`,
+          lookAt: 'what grows with each holder, and is known to all?',
+          picture: lastWrites(cluster, client),
+        });
+      const predecessor = previous && {
+        client: previous.client,
+        atMs: previous.requestedAtMs,
+        description: 'asked for it',
+      };
+      expectCausalHandover(cluster, client, requestedAtMs, predecessor);
+      // A client that had to wait was not silent before the put by which it took the lease.
+      const put = lastPutsOf(cluster).get(this.#key);
+      const grant = {
+        token,
+        client,
+        requestedAtMs,
+        atMs: cluster.nowMs,
+        takenAtMs: Math.max(requestedAtMs, put?.client === client ? put.atMs : 0),
+      };
+      this.#byToken.set(token, grant);
+      if (this.#latest !== undefined && token < this.#latest.token) return;
+      this.#expectExpired(client);
+      this.#latest = grant;
+      this.holder = client;
+    };
+  }
+
+  /** Notes that a client renews, and returns the function that checks the answer `true`. */
+  beginRenew(client: NodeId, token: number | undefined): () => void {
+    const cluster = this.#cluster;
+    const [latest, askedAtMs] = [this.#latest, cluster.nowMs];
+    return () => {
+      const grant = token === undefined ? undefined : this.#byToken.get(token);
+      if (grant === undefined) return;
+      // A higher token was granted before this call began, so this lease was already over.
+      if (latest !== undefined && latest.token > grant.token)
+        cluster.fail({
+          kind: 'safety',
+          ruleId: 'renewed',
+          rule: RENEW_RULE,
+          evidence: `${client}, with token ${token}, asked at ${formatSeconds(askedAtMs)} and was told at ${formatSeconds(cluster.nowMs)} that it still holds the lock; ${describeGrant(latest)}`,
+          lookAt: 'what did the server answer to this renewal, and what does that say?',
+          picture: lastWrites(cluster, client),
+        });
+      grant.renewedAtMs = askedAtMs;
+    };
+  }
+
+  /** Checks that the previous holder's lease has expired or was released. */
+  #expectExpired(next: NodeId): void {
+    const [cluster, lease, holder] = [this.#cluster, this.#latest, this.holder];
+    if (holder === undefined || holder === next || lease === undefined) return;
+    const silentSinceMs = lease.renewedAtMs ?? lease.takenAtMs;
+    if (cluster.nowMs - silentSinceMs >= this.#leaseMs) return;
+    const hasClockJumped = cluster.faultCount('clock') > 0;
+    cluster.fail({
+      kind: 'safety',
+      ruleId: 'lease-taken',
+      rule: 'A lease that is renewed in time is not taken away (contract, LeaseLike)',
+      evidence: `${holder} ${lease.renewedAtMs === undefined ? 'took' : 'renewed'} its lease of ${this.#leaseMs} ms at ${formatSeconds(silentSinceMs)}, and ${next} was given the lock at ${formatSeconds(cluster.nowMs)}`,
+      ...(hasClockJumped
+        ? {}
+        : { lookAt: 'since when has the holder been silent, and who sees that?' }),
+      picture: lastWrites(cluster, next),
+    });
+  }
+}

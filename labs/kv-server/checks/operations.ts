@@ -1,0 +1,40 @@
+/** Gets and puts as steps of a plan, so that a failing run can be shrunk. */
+
+import {
+  type Actions,
+  clientsOf,
+  type Draw,
+  type NodeId,
+  type NodeIds,
+  randomName,
+  type StepOf,
+} from 'faultlab';
+import { kvWorkload } from './workload.ts';
+
+interface OperationStep {
+  readonly client: NodeId;
+  readonly kind: 'get' | 'put';
+  /** A placeholder such as `k1`, which `randomName` maps to the key of this run. */
+  readonly key: string;
+  readonly atOnce: number;
+}
+
+export const actions = {
+  ask: (cluster, { client, kind, key, atOnce }: OperationStep) =>
+    kvWorkload(cluster).startOperation(client, kind, randomName(cluster, key), { atOnce }),
+} satisfies Actions;
+
+export function drawOperations(
+  [draw, ids]: readonly [Draw, NodeIds],
+  { keys, durationMs, atOnce = 1 }: { keys: number; durationMs: number; atOnce?: 1 | 2 },
+): StepOf<typeof actions>[] {
+  const steps: StepOf<typeof actions>[] = [];
+  const clients = clientsOf(ids);
+  // Each client gets a step about every 25 ms.
+  for (let atMs = 1; atMs < durationMs; atMs += draw.int(1, Math.ceil(50 / clients.length))) {
+    const client = draw.pick(clients);
+    const kind = draw.pick(['get', 'put'] as const);
+    steps.push({ atMs, do: 'ask', client, kind, key: `k${draw.int(1, keys)}`, atOnce });
+  }
+  return steps;
+}

@@ -1,0 +1,39 @@
+/** Meters the requests of each client, so that one that is too eager cannot hide among the others. */
+
+import type { NodeId } from 'faultlab';
+import type { KvServerCluster } from './types.ts';
+
+/** Runs for `ms`, and returns the client that has sent the most requests. It replaces the filter. */
+export function busiestClient(
+  cluster: KvServerCluster,
+  ms: number,
+): { readonly client: NodeId; readonly requests: number } {
+  const counts = new Map<NodeId, number>();
+  let busiest = { client: cluster.ids.c1, requests: 0 };
+  cluster.filter(({ kind, from }) => {
+    if (kind !== 'request') return undefined;
+    const requests = (counts.get(from) ?? 0) + 1;
+    counts.set(from, requests);
+    if (requests > busiest.requests) busiest = { client: from, requests };
+    return undefined;
+  });
+  cluster.run(ms);
+  cluster.filter(undefined);
+  return busiest;
+}
+
+/** Runs for `ms` while a lock or a lease is held, and checks how often the waiting clients ask. */
+export function expectPatience(
+  cluster: KvServerCluster,
+  { ms, perSecondMax }: { readonly ms: number; readonly perSecondMax: number },
+): void {
+  const { client, requests } = busiestClient(cluster, ms);
+  const perSecond = (1000 * requests) / ms;
+  cluster.expect(perSecond <= perSecondMax, {
+    kind: 'contract',
+    ruleId: 'impatient',
+    rule: `A waiting client sends at most ${perSecondMax} requests a second (handout, The contract)`,
+    evidence: `${client} sent ${perSecond.toFixed(1)} requests a second`,
+    lookAt: 'how often does a client look while the lock is taken?',
+  });
+}

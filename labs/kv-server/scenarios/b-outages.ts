@@ -1,0 +1,186 @@
+/** Part B, continued: the server is away or slow, and clients race. */
+
+import { type Actions, clientsOf, type NodeId, planned, randomName, type Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { timedFault } from '../../kit/faults.ts';
+import {
+  AWAY_MS,
+  REQUESTS_WHILE_AWAY_MAX,
+  SLOW_ANSWER_WITHIN_MS,
+  VERY_LONG_MS,
+} from '../checks/limits.ts';
+import { actions, drawOperations } from '../checks/operations.ts';
+import { busiestClient } from '../checks/request-rates.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
+import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
+import { kvWorkload } from '../checks/workload.ts';
+import { SERVER } from '../contract.ts';
+
+/** The kind of the calls that wait, and whether the server then stays away for much longer. */
+const ABSENCES = [false, true].flatMap((isLong) =>
+  (['get', 'put'] as const).map((kind) => ({ kind, isLong })),
+);
+
+interface NodeArgs {
+  readonly node: NodeId;
+}
+
+const faults = {
+  ...actions,
+  stall: timedFault(
+    (cluster, { node }: NodeArgs) => cluster.pause(node),
+    (cluster, { node }) => cluster.resume(node),
+  ),
+  cutOff: timedFault(
+    (cluster, { node }: NodeArgs) => cluster.isolate(node),
+    (cluster) => cluster.heal(),
+  ),
+} satisfies Actions;
+
+function expectNoFlood(cluster: KvServerCluster): void {
+  const { client, requests } = busiestClient(cluster, AWAY_MS);
+  cluster.expect(requests <= REQUESTS_WHILE_AWAY_MAX, {
+    kind: 'contract',
+    ruleId: 'flood',
+    rule: `A call sends at most ${REQUESTS_WHILE_AWAY_MAX} requests while the server is away for ${AWAY_MS / 1000} s (handout, The contract)`,
+    evidence: `one call of ${client} sent ${requests} requests in the last ${AWAY_MS / 1000} s`,
+    lookAt: 'how long does a client wait before it tries again, and before the time after that?',
+  });
+}
+
+export const outages: readonly Scenario<KvServerContract>[] = [
+  {
+    id: 'B5',
+    title: 'a server that is away for a long time is not flooded, and is found again',
+    points: 2,
+    nodes: { n: 1, c: 4 },
+    seeds: seedsFor(ABSENCES, 2),
+    lookAt: 'what does a client tell its caller when the server comes back?',
+    run(cluster) {
+      const { c1 } = cluster.ids;
+      const workload = kvWorkload(cluster);
+      const key = randomName(cluster, 'a');
+      workload.put(c1, key, 0);
+      workload.settle();
+      cluster.isolate(SERVER);
+      const { kind, isLong } = caseOf(cluster, ABSENCES);
+      for (const client of cluster.clients)
+        workload.startOperation(client, kind, key, { versionOffset: 1 });
+      const awayMs = isLong ? VERY_LONG_MS : AWAY_MS;
+      for (let ms = 0; ms < awayMs; ms += AWAY_MS) expectNoFlood(cluster);
+      if (isLong) cluster.run(cluster.draw.int(0, AWAY_MS));
+      cluster.heal();
+      workload.settle();
+      workload.expectPuts();
+      workload.expectLinearizable();
+    },
+  },
+  {
+    id: 'B6',
+    title: 'through loss, delays and pauses the answers are true',
+    points: 2,
+    nodes: { n: 1, c: 5 },
+    seeds: RANDOM,
+    lookAt: 'which reply belongs to which attempt, and what had the others done by then?',
+    ...planned(faults, (draw, ids) => [
+      {
+        atMs: 0,
+        do: 'network',
+        profile: {
+          dropChance: draw.pick([0.05, 0.2, 0.4]),
+          tailChance: draw.pick([0.05, 0.3]),
+          tailMs: draw.pick([300, 1500]),
+        },
+      },
+      ...Array.from({ length: 6 }, (_, i) => ({
+        atMs: 10 + i,
+        do: draw.pick(['stall', 'cutOff'] as const),
+        inMs: draw.int(100, 3500),
+        forMs: draw.int(50, 700),
+        node: draw.pick([SERVER, draw.pick(clientsOf(ids))]),
+      })),
+      ...drawOperations([draw, ids], { keys: 2, durationMs: 4000, atOnce: 2 }),
+    ]),
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      cluster.heal();
+      for (const node of [...cluster.nodes, ...cluster.clients]) cluster.resume(node);
+      cluster.network({ dropChance: 0, tailChance: 0 });
+      workload.settle();
+      workload.expectPuts();
+      workload.expectLinearizable();
+    },
+  },
+  {
+    id: 'B7',
+    title: 'a network that takes half a second each way is slow, not broken',
+    points: 2,
+    nodes: { n: 1, c: 3 },
+    seeds: SCRIPTED,
+    lookAt: 'what does the client know after a timeout that it did not know before?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const key = randomName(cluster, 'a');
+      workload.put(cluster.ids.c1, key, 0);
+      workload.settle();
+      cluster.network({ minMs: 500, typicalMs: 550, tailChance: 0 });
+      for (const client of cluster.clients) {
+        workload.put(client, client, 0);
+        workload.get(client, key);
+      }
+      workload.settle(
+        SLOW_ANSWER_WITHIN_MS,
+        'when does a reply come here, and which attempt still waits for one?',
+      );
+      cluster.network({ minMs: 1, typicalMs: 3 });
+      cluster.run(1000);
+      workload.expectPuts();
+      workload.expectLinearizable();
+    },
+  },
+  {
+    id: 'B8',
+    title: 'when two clients write the same value, neither claims the put of the other',
+    points: 2,
+    nodes: { n: 1, c: 3 },
+    seeds: SCRIPTED,
+    lookAt: 'a client finds its own value under the key: who else could have written that?',
+    run(cluster) {
+      const { c1, c2, c3 } = cluster.ids;
+      const workload = kvWorkload(cluster);
+      const key = randomName(cluster, 'a');
+      for (let version = 0; version < 3; version++) {
+        const value = workload.newValue();
+        const winners: string[] = [];
+        const put = (client: NodeId) => {
+          workload.put(
+            client,
+            key,
+            version,
+            (result) => void (result.ok && winners.push(client)),
+            value,
+          );
+        };
+        dropOrDelayFirst(
+          cluster,
+          (message) => isPut(message, 'request') && message.from === c1,
+          'drop',
+        );
+        put(c1);
+        cluster.run(20);
+        put(c2);
+        workload.settle();
+        cluster.expect(winners.length === 1, {
+          kind: 'safety',
+          ruleId: 'one-winner',
+          rule: 'Exactly one of the puts that name the same version happens (contract, PutArgs)',
+          evidence: `${c1} and ${c2} put ${key}=${value} at version ${version}; the first request of ${c1} was lost, and ${winners.join(' and ') || 'nobody'} ${winners.length > 1 ? 'were' : 'was'} told ok`,
+        });
+        workload.get(c3, key);
+        workload.settle();
+      }
+      workload.expectLinearizable();
+    },
+  },
+];

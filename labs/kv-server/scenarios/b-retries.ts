@@ -1,0 +1,118 @@
+/**
+ * Part B, continued: much happens between two attempts of one put. A server that remembers its
+ * replies, so that no client needs `maybe`, must not forget them too soon.
+ */
+
+import { type NodeId, randomName, type Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { without } from '../../kit/nodes.ts';
+import { LATE_MS, VERY_LONG_MS } from '../checks/limits.ts';
+import { SWARM } from '../checks/seeds.ts';
+import { isPut } from '../checks/single-faults.ts';
+import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
+import { kvWorkload } from '../checks/workload.ts';
+import { SERVER } from '../contract.ts';
+import { callSwarm } from './h-swarm.ts';
+
+/** The client puts a key of its own `count` times, one put after the other, for up to `withinMs`. */
+function putSeries(cluster: KvServerCluster, client: NodeId, count: number, withinMs: number) {
+  const key = randomName(cluster, `own-${client}`);
+  const endMs = cluster.nowMs + withinMs;
+  let version = 0;
+  const putNext = () => {
+    if (version === count || cluster.nowMs >= endMs) return;
+    kvWorkload(cluster).put(client, key, version, () => {
+      version++;
+      putNext();
+    });
+  };
+  putNext();
+  cluster.runUntil(() => version === count, withinMs);
+}
+
+/** Two puts are refused. Their first attempts arrive when their versions have become the right ones. */
+const lateAttempts = (putsBetween: number) => (cluster: KvServerCluster) => {
+  const { c1, c2 } = cluster.ids;
+  const workload = kvWorkload(cluster);
+  const keys = [randomName(cluster, 'a'), randomName(cluster, 'b')];
+  const putAll = (client: NodeId, version: number) => {
+    for (const key of keys) {
+      workload.put(client, key, version);
+      workload.settle(2 * LATE_MS);
+    }
+  };
+  putAll(c2, 0);
+  const delayed = new Set<string>();
+  cluster.filter((message) => {
+    if (message.kind !== 'request' || message.method !== 'put') return undefined;
+    const key = message.args?.key;
+    if (message.from !== c1 || !keys.includes(key) || delayed.has(key)) return undefined;
+    delayed.add(key);
+    cluster.note(`the first request of ${c1} to put ${key} takes ${LATE_MS} ms`);
+    return LATE_MS;
+  });
+  putAll(c1, 2);
+  putSeries(cluster, c1, putsBetween, LATE_MS / 2);
+  putAll(c2, 1);
+  cluster.run(LATE_MS);
+};
+
+/** A put happens. Its replies are lost, while other puts of the same client get theirs. */
+function overtakenPut(cluster: KvServerCluster): void {
+  const { c1 } = cluster.ids;
+  const key = randomName(cluster, 'a');
+  cluster.filter((message) =>
+    message.kind === 'reply' && message.method === 'put' && message.args?.key === key
+      ? 'drop'
+      : undefined,
+  );
+  cluster.note(`all replies to the put of ${key} are lost`);
+  kvWorkload(cluster).put(c1, key, 0);
+  putSeries(cluster, c1, 1100, 15_000);
+  cluster.run(1000);
+  cluster.filter(undefined);
+  cluster.note('replies arrive again');
+}
+
+/** A put happens, and its client is cut off before the reply arrives. All others go on. */
+function absentClient(cluster: KvServerCluster): void {
+  const { c1, c2 } = cluster.ids;
+  const key = randomName(cluster, 'a');
+  cluster.filter((message) => (isPut(message, 'reply') && message.to === c1 ? 'drop' : undefined));
+  cluster.note(`the reply to the put of ${c1} is lost`);
+  kvWorkload(cluster).put(c1, key, 0);
+  cluster.runUntil(() => cluster.faultCount('dropped') > 0, 100);
+  cluster.cut(c1, SERVER);
+  cluster.run(VERY_LONG_MS);
+  kvWorkload(cluster).put(c2, key, 1);
+  for (const client of without(cluster.clients, c1)) putSeries(cluster, client, 100, 2000);
+  cluster.filter(undefined);
+  cluster.heal();
+}
+
+const GAPS = [lateAttempts(0), lateAttempts(1), lateAttempts(150), overtakenPut, absentClient];
+
+export const retries: readonly Scenario<KvServerContract>[] = [
+  {
+    id: 'B9',
+    title: 'the answer to a put is true, however much happens between its attempts',
+    points: 2,
+    nodes: { n: 1, c: 12 },
+    seeds: seedsFor(GAPS),
+    lookAt: 'what does each attempt of this put find when it arrives?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      caseOf(cluster, GAPS)(cluster);
+      workload.settle();
+      workload.readAllKeys();
+      workload.expectLinearizable();
+    },
+  },
+  {
+    id: 'B10',
+    title: 'the answers are true under any mix of faults',
+    points: 2,
+    seeds: SWARM,
+    ...callSwarm,
+  },
+];

@@ -1,0 +1,152 @@
+/** Part C, continued: long waits, several locks, a fault at each message of a turn, and the swarm. */
+
+import type { Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { without } from '../../kit/nodes.ts';
+import {
+  ACQUIRE_WITHIN_MS,
+  ANSWER_WITHIN_MS,
+  POLLS_PER_S_MAX,
+  VERY_LONG_MS,
+} from '../checks/limits.ts';
+import { lockWorkload } from '../checks/lock-workload.ts';
+import { expectPatience } from '../checks/request-rates.ts';
+import { SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
+import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
+import { lockSwarm } from './h-swarm.ts';
+
+/** A message that is 50 ms late is overtaken, but comes before any timeout. */
+const SINGLE_FAULTS = (['acquire', 'release'] as const).flatMap((call) =>
+  (['get', 'put'] as const).flatMap((method) =>
+    (['request', 'reply'] as const).flatMap((kind) =>
+      (['drop', 50, 900] as const).flatMap((action) =>
+        [false, true].map((comesBack) => ({ call, method, kind, action, comesBack })),
+      ),
+    ),
+  ),
+);
+
+type SingleFault = (typeof SINGLE_FAULTS)[number];
+
+/** One message of a turn is lost or late, and at this very moment a second client wants the lock. */
+function raceWithOneFault(cluster: KvServerCluster, fault: SingleFault): void {
+  const { c1, c2 } = cluster.ids;
+  const { call, method, kind, action, comesBack } = fault;
+  const workload = lockWorkload(cluster);
+  const before = (next: typeof call) => {
+    if (next !== call) return;
+    dropOrDelayFirst(
+      cluster,
+      (message) => {
+        if (message.kind !== kind || message.method !== method) return false;
+        cluster.after(1, () => workload.takeTurn(c2, 200));
+        return true;
+      },
+      action,
+    );
+  };
+  // The second turn lasts until every late message of the first has arrived.
+  const takeSecondTurn = () =>
+    workload.acquire(c1, () => cluster.after(1500, () => workload.release(c1)));
+  before('acquire');
+  workload.acquire(c1, () => {
+    before('release');
+    workload.release(c1, comesBack ? takeSecondTurn : undefined);
+  });
+  cluster.run(ANSWER_WITHIN_MS);
+  workload.settle();
+  cluster.filter(undefined);
+  workload.acquire(c2);
+  workload.expectHolder(c2);
+}
+
+/** Each put of a release is overtaken by one more client that wants the lock. */
+function raceWithNewcomers(cluster: KvServerCluster): void {
+  const { c1 } = cluster.ids;
+  const workload = lockWorkload(cluster);
+  const newcomers = without(cluster.clients, c1);
+  workload.acquire(c1);
+  workload.expectHolder(c1);
+  cluster.filter((message) => {
+    const next = isPut(message, 'request') && message.from === c1 ? newcomers.pop() : undefined;
+    if (next === undefined) return undefined;
+    cluster.note(`the put of ${c1} takes 50 ms, and ${next} begins to acquire`);
+    cluster.after(1, () => workload.takeTurn(next, 20));
+    return 50;
+  });
+  workload.release(c1);
+  workload.settle();
+}
+
+const RACES = [
+  ...SINGLE_FAULTS.map((fault) => (cluster: KvServerCluster) => raceWithOneFault(cluster, fault)),
+  raceWithNewcomers,
+];
+
+export const lockLimits: readonly Scenario<KvServerContract>[] = [
+  {
+    id: 'C8',
+    title: 'a lock that is held for minutes stays held, and then passes on at once',
+    points: 2,
+    nodes: { n: 1, c: 2 },
+    seeds: { test: 2, grade: 6 },
+    lookAt: 'what changes for a client that has been waiting for a long time?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = lockWorkload(cluster);
+      workload.conflictQuestion = 'what entitles a client to take a lock that has a holder?';
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      for (const next of [c2, c1]) {
+        cluster.run(100);
+        workload.acquire(next);
+        cluster.run(next === c2 ? VERY_LONG_MS : 1000);
+        expectPatience(cluster, { ms: 3000, perSecondMax: POLLS_PER_S_MAX });
+        workload.expectQuickHandover();
+      }
+    },
+  },
+  {
+    id: 'C9',
+    title: 'locks with different names have nothing to do with each other',
+    points: 1,
+    nodes: { n: 1, c: 3 },
+    seeds: SCRIPTED,
+    lookAt: 'what do two instances of your lock on one client share?',
+    run(cluster) {
+      const { c1, c2, c3 } = cluster.ids;
+      const [first, second] = [lockWorkload(cluster, 'lock1'), lockWorkload(cluster, 'lock12')];
+      first.takeTurn(c2, 20);
+      first.settle();
+      for (const lock of [first, second]) {
+        lock.acquire(c1);
+        lock.expectHolder(c1);
+      }
+      first.acquire(c2);
+      second.acquire(c3);
+      first.release(c1);
+      first.expectHolder(c2);
+      // If that release has freed the second lock, too, c3 has time to take it.
+      cluster.run(ACQUIRE_WITHIN_MS);
+      second.release(c1);
+      second.expectHolder(c3);
+    },
+  },
+  {
+    id: 'C10',
+    title: 'a turn ends well, whichever of its messages is lost or overtaken',
+    points: 2,
+    nodes: { n: 1, c: 12 },
+    seeds: seedsFor(RACES),
+    lookAt: 'what can another client do between your get and your put?',
+    run: (cluster) => caseOf(cluster, RACES)(cluster),
+  },
+  {
+    id: 'C11',
+    title: 'the lock holds under any mix of faults',
+    points: 2,
+    seeds: SWARM,
+    ...lockSwarm,
+  },
+];

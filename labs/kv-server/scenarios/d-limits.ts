@@ -1,0 +1,159 @@
+/** Part D, continued: leases of other lengths, lost messages of a holder, the storage alone, the swarm. */
+
+import { type NodeId, randomName, type Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { without } from '../../kit/nodes.ts';
+import { leaseWorkload } from '../checks/lease-workload.ts';
+import {
+  ACQUIRE_WITHIN_MS,
+  ANSWER_WITHIN_MS,
+  CLOCK_JUMP_MS,
+  LEASE_MS_MAX,
+  LEASE_POLLS_PER_S_MAX,
+  TAKEOVER_MS,
+  VERY_LONG_MS,
+} from '../checks/limits.ts';
+import { expectPatience } from '../checks/request-rates.ts';
+import { SCRIPTED_FEW, SWARM } from '../checks/seeds.ts';
+import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
+import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
+import { leaseSwarm } from './h-swarm.ts';
+
+const LEASES_MS = [1000, 6000, LEASE_MS_MAX];
+
+/** So long that a holder can renew in time although a message is lost. */
+const LONG_LEASE_MS = 8000;
+const CALLS = ['acquire', 'renew', 'release'] as const;
+const SINGLE_FAULTS = CALLS.flatMap((call) =>
+  (['request', 'reply'] as const).flatMap((kind) =>
+    (['drop', 900] as const).map((action) => ({ call, kind, action })),
+  ),
+);
+
+/** The lease passes on three times: after a crash, after mere silence, and after a release. */
+function passLeaseOn(cluster: KvServerCluster): void {
+  const { c1 } = cluster.ids;
+  const leaseMs = caseOf(cluster, LEASES_MS);
+  const workload = leaseWorkload(cluster, { leaseMs });
+  workload.acquire(c1);
+  workload.expectHolder(c1);
+  // What the holder does with a lease of another name has no effect on this one.
+  leaseWorkload(cluster, { leaseMs, name: 'other' }).expectCalmTurn(c1);
+  workload.renewEvery(c1, leaseMs / 4);
+  let waiting: readonly NodeId[] = without(cluster.clients, c1);
+  for (const client of waiting) workload.acquire(client);
+  const expectNextHolder = (withinMs?: number) => {
+    const holder = workload.expectAnyHolder(waiting, withinMs);
+    waiting = without(waiting, holder);
+    return holder;
+  };
+  const ms = cluster.draw.int(2 * leaseMs, 3 * leaseMs);
+  expectPatience(cluster, { ms, perSecondMax: LEASE_POLLS_PER_S_MAX });
+  cluster.crash(c1);
+  cluster.after(leaseMs / 2, () => {
+    for (const client of waiting) cluster.jumpClock(client, -CLOCK_JUMP_MS);
+  });
+  cluster.note(`${expectNextHolder()} has the lease, and never renews it`);
+  const third = expectNextHolder();
+  cluster.run(leaseMs / 4);
+  workload.release(third);
+  expectNextHolder(ACQUIRE_WITHIN_MS);
+}
+
+/** One put of the holder, or its reply, is lost or late. All other calls must work as ever. */
+function holdThroughOneFault(cluster: KvServerCluster): void {
+  const { c1, c2 } = cluster.ids;
+  const { call, kind, action } = caseOf(cluster, SINGLE_FAULTS);
+  const workload = leaseWorkload(cluster, { leaseMs: LONG_LEASE_MS });
+  const before = (next: (typeof CALLS)[number]) => {
+    if (next === call) dropOrDelayFirst(cluster, (message) => isPut(message, kind), action);
+  };
+  // A client in doubt may wait for its own lease to end.
+  const inDoubtMs = ANSWER_WITHIN_MS + LONG_LEASE_MS + TAKEOVER_MS;
+  before('acquire');
+  workload.acquire(c1);
+  workload.expectHolder(c1, inDoubtMs);
+  workload.acquire(c2);
+  before('renew');
+  // The contract lets a renewal in doubt say false. The holder then stops renewing.
+  const isHeld = workload.awaitRenewal(c1, 2 * ANSWER_WITHIN_MS);
+  if (isHeld !== false || call !== 'renew') workload.expectRenewed(c1, isHeld, true);
+  for (let i = 0; isHeld && i < 5; i++) {
+    cluster.run(LONG_LEASE_MS / 4);
+    workload.expectRenewal(c1, true);
+  }
+  before('release');
+  workload.release(c1);
+  workload.expectHolder(c2, isHeld && call !== 'release' ? ACQUIRE_WITHIN_MS : inDoubtMs);
+  cluster.run(ANSWER_WITHIN_MS);
+  workload.expectRenewal(c2, true);
+}
+
+/** What is added to the first token. As texts, or as 32-bit numbers, the sums have another order. */
+const TOKEN_OFFSETS = [0, 0, 2, 1, 1, 2, 8, 10, 8, 100, 20, 2 ** 31, 100, 2 ** 32 + 5, 2 ** 32 + 4];
+
+/** Writes with chosen tokens, of which the invariant `fence` judges each. */
+function writeWithAnyTokens(cluster: KvServerCluster): void {
+  const { c1 } = cluster.ids;
+  const workload = leaseWorkload(cluster);
+  let firstToken = 0;
+  workload.acquire(c1, (token) => {
+    firstToken = token;
+  });
+  workload.expectHolder(c1);
+  workload.write(c1);
+  cluster.run(100);
+  workload.expectWritten(c1);
+  const value = randomName(cluster, 'value');
+  // In the second round all writes are sent at once, and arrive in any order.
+  for (const [base, gapMs] of [
+    [firstToken, 50],
+    [firstToken + 2 ** 33, 0],
+  ] as const) {
+    for (const offset of TOKEN_OFFSETS) {
+      const args = [base + offset, cluster.draw.pick([value, value, ''])] as const;
+      cluster.request(cluster.draw.pick(cluster.clients), 'write', args, () => {});
+      cluster.run(gapMs);
+    }
+    cluster.run(VERY_LONG_MS);
+    workload.write(c1);
+    cluster.run(100);
+  }
+}
+
+export const leaseLimits: readonly Scenario<KvServerContract>[] = [
+  {
+    id: 'D7',
+    title: 'a lease of any length lasts that long, and then passes to the next of several',
+    points: 3,
+    nodes: { n: 1, s: 1, c: 4 },
+    seeds: seedsFor(LEASES_MS, 2),
+    lookAt: 'from which moment does a waiting client count, and up to what?',
+    run: passLeaseOn,
+  },
+  {
+    id: 'D8',
+    title: 'one lost or late message does not cost a holder its later renewals',
+    points: 2,
+    nodes: { n: 1, s: 1, c: 2 },
+    seeds: seedsFor(SINGLE_FAULTS),
+    lookAt: 'a put said maybe: at which version is the key now?',
+    run: holdThroughOneFault,
+  },
+  {
+    id: 'D9',
+    title: 'the storage judges a write by its token alone, however late it comes',
+    points: 1,
+    nodes: { n: 1, s: 1, c: 2 },
+    seeds: SCRIPTED_FEW,
+    lookAt: 'which two numbers does the storage compare?',
+    run: writeWithAnyTokens,
+  },
+  {
+    id: 'D10',
+    title: 'the lease and the fence hold under any mix of faults',
+    points: 2,
+    seeds: SWARM,
+    ...leaseSwarm,
+  },
+];
