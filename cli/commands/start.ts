@@ -11,7 +11,7 @@ import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { writeLaunchFile, writeTypeSettings } from '../workspace/editor.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
-import { labFolder, ROOT } from '../workspace/root.ts';
+import { handoutFile, handoutOf, ROOT } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { changeState, labState } from '../workspace/state.ts';
 import { todosIn } from '../workspace/todos.ts';
@@ -88,13 +88,14 @@ export const command = defineCommand({
         `  on       ${displayPath(dependencyFolder)} (yours${existsSync(dependencyFolder) ? '' : '; not there yet'})`,
       );
     }
-    const [first = lab.entry, ...others] = new Set(todosIn(folder, lab).map(({ file }) => file));
+    const todos = todosIn(folder, lab, handoutOf(slug));
+    const [first = lab.entry, ...others] = new Set(todos.map(({ file }) => file));
     const notBegun = prerequisitesOf(lab).filter(
       (other) => !lab.uses?.includes(other) && !existsSync(workFolder(root, other)),
     );
     if (notBegun.length > 0) ui.out(...labelled('after', `${notBegun.join(', ')} (recommended)`));
     ui.out(
-      `  read     ${displayPath(join(labFolder(slug), 'README.md'))}`,
+      `  read     ${displayPath(handoutFile(slug))}`,
       `  edit     ${displayPath(join(folder, first))}`,
       ...(others.length > 0 ? labelled('', `and ${others.join(', ')}`) : []),
       helpLineFor(lab, folder, ui.command),

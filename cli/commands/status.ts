@@ -12,6 +12,7 @@ import { isSystemName } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
+import { handoutOf } from '../workspace/root.ts';
 import { labOrLast } from '../workspace/select.ts';
 import { pointsEarned, readState } from '../workspace/state.ts';
 import { markdownTable } from '../workspace/syllabus.ts';
@@ -71,7 +72,7 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
     '',
   );
 
-  const todos = todosIn(folder, lab).map(
+  const todos = todosIn(folder, lab, handoutOf(lab.slug)).map(
     ({ file, line, text }) => `${displayPath(join(folder, file))}:${line}  ${text}`,
   );
   ui.out(todos.length === 0 ? 'No TODOs left.' : `TODOs left: ${todos.length}`);

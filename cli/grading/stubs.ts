@@ -35,8 +35,8 @@ export async function describeStubs(
   const needed = due.length > 0 && isSimulated(lab) ? await thoseThatRan(due, lab, run) : due;
   if (needed.length === 0) return undefined;
   const lines = needed.slice(0, STUBS_SHOWN).map(({ file, line, name, todos: [todo] }) => {
-    const what = name === undefined ? 'the file' : name;
-    return `${file}:${line}: ${what} is still the skeleton's (TODO(${todo?.target}))`;
+    const what = name === undefined ? `${todo?.line}: the file` : `${line}: ${name}`;
+    return `${file}:${what} is still the skeleton's (TODO(${todo?.target}))`;
   });
   const more = needed.length - lines.length;
   return [...lines, ...(more > 0 ? [`and ${more} more`] : [])].join('\n');

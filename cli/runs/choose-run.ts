@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
-import { type Replay, type ReplayOptions, replay } from '../../grader/grading/replay.ts';
+import { type OpenOptions, type Replay, type ReplayOptions, replay } from '../../grader/grading/replay.ts';
 import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { findScenario as findSimulatedScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
@@ -74,15 +74,18 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const scenario = findSimulatedScenario(lab, scenarioId) as Scenario;
   const mutant = choice.mutant === undefined ? undefined : await mutantOf(entry, choice.mutant);
   const isReference = mutant !== undefined || choice.solution === true;
-  const options: RunOptions = {
+  const program = {
     lab: slug,
     submission: isReference ? requireSolution(slug) : startedFolder(root, lab),
     uses: isReference ? referencesOf(lab) : rememberedReferences(root, lab),
     ownScenarios,
-    scenario: scenario.id,
-    seed: choice.schedule?.seed ?? choice.seed ?? lastSeed(root, slug, scenario.id),
     ...(mutant === undefined ? {} : { edits: mutant.edit }),
   };
+  const seed =
+    choice.schedule?.seed ??
+    choice.seed ??
+    (mutant ? await firstFailingSeed(program, scenario.id) : lastSeed(root, slug, scenario.id));
+  const options: RunOptions = { ...program, scenario: scenario.id, seed };
   const flags = [
     ...(choice.shrunk ? ['--shrunk'] : []),
     ...(choice.solution ? ['--solution'] : []),
@@ -140,6 +143,12 @@ function notReplayableError(
 /** The seed with which this scenario failed last, or else seed 1. */
 function lastSeed(root: string, slug: string, scenario: string): number {
   return readState(root).labs[slug]?.failing?.[scenario]?.seed ?? 1;
+}
+
+/** The first seed of `lab test` with which a program fails, or else seed 1. */
+async function firstFailingSeed(program: OpenOptions, scenario: string): Promise<number> {
+  const report = await grade({ ...program, only: [scenario], seeds: { mode: 'test' }, shrinkBudget: 0 });
+  return report.parts[0]?.scenarios[0]?.firstBad?.seed ?? 1;
 }
 
 async function mutantOf(entry: CatalogEntry, name: string): Promise<Mutant> {

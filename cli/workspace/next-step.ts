@@ -3,7 +3,6 @@
  * next lab of the track. `lab`, `lab status` and `lab test` all give this one answer.
  */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
 import { type Lab, type Part, pointsOfPart } from '../../grader/lab/lab.ts';
 import type { Track } from '../../grader/lab/syllabus.ts';
@@ -11,7 +10,7 @@ import { hoursOf, type LoadedStep, loadStep, tracks } from '../../grader/lab/tra
 import { hasQuestions } from '../../grader/questions/sheet.ts';
 import { formatHours, wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { labFolder } from './root.ts';
+import { handoutFile } from './root.ts';
 import { readState, type State } from './state.ts';
 import { displayPath, workFolder } from './workspace.ts';
 
@@ -52,7 +51,7 @@ function continuation(root: string, state: State, step: LoadedStep): Suggestion 
     return { args: `start ${slug}`, why: `${title} (${formatHours(hoursOf([step]))})` };
   const part = unfinishedParts(state, step).find(({ scenarios }) => scenarios.length > 0);
   if (part !== undefined) {
-    const handout = displayPath(join(labFolder(slug), 'README.md'));
+    const handout = displayPath(handoutFile(slug));
     const args = step.lab.parts.length > 1 ? `test ${slug} ${part.id}` : `test ${slug}`;
     return { args, why: `part ${part.id}, ${part.title}, in ${handout}` };
   }

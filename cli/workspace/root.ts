@@ -1,10 +1,17 @@
 /** Locates labs and solutions. For the student's own files, see workspace.ts. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { readText } from '../../grader/os/files.ts';
 import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 export { labFolder, ROOT };
+
+export const handoutFile = (slug: string): string => join(labFolder(slug), 'README.md');
+
+/** Returns '' for a lab that has none yet. */
+export const handoutOf = (slug: string): string =>
+  existsSync(handoutFile(slug)) ? readText(handoutFile(slug)) : '';
 
 export function skeletonFolder(slug: string): string {
   return join(labFolder(slug), 'skeleton');

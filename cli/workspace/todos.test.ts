@@ -13,4 +13,7 @@ test('markers come in the order of the parts, whatever their files are called', 
   const outage = { given: [], parts: [{ id: 'R' }, { id: 'F' }] };
   const locations = todosIn(folder, outage).map(({ file, line }) => `${file}:${line}`);
   expect(locations).toEqual(['b.ts:2', 'a.ts:2', 'b.ts:1', 'a.ts:1']);
+  const handout = 'Read `a.ts`.\n## Part F\nBegin with `b.ts`, then `a.ts`.';
+  const files = todosIn(folder, outage, handout).map(({ file }) => file);
+  expect(files).toEqual(['b.ts', 'b.ts', 'a.ts', 'a.ts']);
 });

@@ -6,19 +6,27 @@ import { isSource } from '../../grader/submission/collect.ts';
 import { type Todo, todosInText } from '../../grader/submission/todos.ts';
 import { filesIn } from './workspace.ts';
 
+type LocatedTodo = Todo & { readonly file: string };
 type LabOutline = Pick<Lab, 'given'> & { readonly parts: readonly { readonly id: string }[] };
 
 /** The source files of a folder that a student writes. */
 export const editableFilesIn = (folder: string, { given }: Pick<Lab, 'given'>): string[] =>
   filesIn(folder).filter((file) => isSource(file) && !given.includes(file));
 
-/** Sorted by part: `TODO(A)` before `TODO(B2)`. Markers that name no part come last. */
-export function todosIn(folder: string, lab: LabOutline): (Todo & { readonly file: string })[] {
+/**
+ * Sorted by part: `TODO(A)` before `TODO(B2)`. Markers that name no part come last. Within a part,
+ * files come in the order in which that part of the handout names them.
+ */
+export function todosIn(folder: string, lab: LabOutline, handout = ''): LocatedTodo[] {
+  const mentionOf = ({ file, target }: LocatedTodo) => {
+    const index = handout.indexOf(`\`${file}\``, handout.indexOf(`## Part ${target[0]}`));
+    return index < 0 ? handout.length : index;
+  };
   const rankOf = ({ target }: Todo) => {
     const index = lab.parts.findIndex(({ id }) => target.startsWith(id));
     return index < 0 ? lab.parts.length : index;
   };
   return editableFilesIn(folder, lab)
     .flatMap((file) => todosInText(readText(join(folder, file))).map((todo) => ({ file, ...todo })))
-    .sort((a, b) => rankOf(a) - rankOf(b));
+    .sort((a, b) => rankOf(a) - rankOf(b) || mentionOf(a) - mentionOf(b));
 }

@@ -11,9 +11,6 @@ const skeleton = `export class Client {
     return 'maybe';
   }
 }
-export const trigger = [
-  // TODO(R): add events.
-];
 `;
 
 const stubsOf = (source: string) =>
@@ -23,11 +20,15 @@ const stubsOf = (source: string) =>
     todos.map(({ target }) => target),
   ]);
 
-test('an unchanged file has a stub for each function with a TODO, and for each TODO outside', () => {
-  expect(stubsOf(skeleton)).toEqual([
-    ['Client.put', 5, ['A', 'B2']],
-    [undefined, 12, ['R']],
-  ]);
+test('an unchanged function with a TODO is a stub', () => {
+  expect(stubsOf(skeleton)).toEqual([['Client.put', 5, ['A', 'B2']]]);
+});
+
+test('a file without such functions is a stub until it changes', () => {
+  const data = 'export default [\n  // TODO(R): add events.\n];';
+  const stubs = (source: string) => stubsIn({ skeleton: data, source }, { isTypeScript: true });
+  expect(stubs(data)).toMatchObject([{ line: 2, todos: [{ target: 'R' }] }]);
+  expect(stubs(data.replace('];', '1];'))).toEqual([]);
 });
 
 test('a function stays a stub when it moves, is reformatted, or loses its TODO', () => {

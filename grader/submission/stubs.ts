@@ -33,11 +33,9 @@ export function stubsIn(
     const line = same.body.loc?.start.line ?? 1;
     return [{ name: same.name, line, bodyStart: same.body.start + 1, todos: own }];
   });
-  const outside = todos.filter((todo) => ownerOf(todo) === undefined);
-  const isUnchanged = codeOf(skeleton) === codeOf(source);
-  return isUnchanged
-    ? [...stubs, ...outside.map((todo) => ({ line: todo.line, todos: [todo] }))]
-    : stubs;
+  // A file that is data, such as a trigger or a specification, is a stub as a whole.
+  const isWholeFile = stubs.length === 0 && codeOf(skeleton) === codeOf(source);
+  return isWholeFile ? [{ line: todos[0]?.line ?? 1, todos }] : stubs;
 }
 
 /** The functions and methods that have a block as their body, each before those nested in it. */

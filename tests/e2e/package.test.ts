@@ -161,6 +161,36 @@ describe('the package', LONG, () => {
     expect(existsSync(join(cwd, 'work', 'kv-server', 'server.ts'))).toBe(true);
   });
 
+  test('lab init makes a folder that survives a clone and an update', async () => {
+    const [cwd, clone] = [subfolder('mine'), join(base(), 'clone')];
+    const git = (...args: string[]) =>
+      runIn(cwd, 'git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args]);
+    writeFileSync(join(cwd, '.gitignore'), 'notes.txt');
+    await runIn(cwd, 'npx', ['--yes', `--package=${tarball}`, 'lab', 'init']);
+    await runIn(cwd, 'npx', ['lab', 'start', 'payments', '--scenarios']);
+    const file = join('work', 'payments', 'payments.ts');
+    const solution = readFileSync(join(ROOT, 'solutions', 'payments', 'payments.ts'), 'utf8');
+    writeFileSync(join(cwd, file), solution);
+    await runIn(join(cwd, 'work'), 'npx', ['lab', 'test']);
+    for (const args of [['init'], ['add', '-A'], ['commit', '-m', 'Begin'], ['clone', '.', clone]])
+      await git(...args);
+    expect(readFileSync(join(clone, '.gitignore'), 'utf8')).toMatch(/^notes\.txt\nnode_modules/);
+    expect(readdirSync(join(clone, '.lab'))).toEqual(['state.json']);
+
+    await runIn(clone, 'npm', ['ci', '--no-audit', '--no-fund']);
+    await runIn(clone, 'npx', ['tsc', '-p', 'work']);
+    expect(await runIn(clone, 'npx', ['lab'])).toContain('payments, with 100/100 points');
+    // The command of the workflow.
+    expect(await runIn(clone, 'npx', ['lab', 'grade', '.', '--seeds', '1'])).toContain('100/100');
+
+    // The checkout stands in for a newer version.
+    await runIn(clone, process.execPath, [join(ROOT, 'bin', 'lab.mjs'), 'init']);
+    expect(readdirSync(join(clone, 'vendor'))).toHaveLength(1);
+    expect(readdirSync(join(clone, 'vendor'))).not.toEqual(readdirSync(join(cwd, 'vendor')));
+    expect(readFileSync(join(clone, file), 'utf8')).toBe(solution);
+    expect(await runIn(clone, 'npx', ['lab'])).toContain('payments, with 100/100 points');
+  });
+
   test('installed globally, stays as it is, and finds the work of version 0.1.0', async () => {
     const prefix = subfolder('prefix');
     await runIn(base(), 'npm', ['install', '--global', '--prefix', prefix, '--no-audit', tarball]);
