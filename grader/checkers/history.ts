@@ -17,6 +17,7 @@
  */
 export type Outcome = 'ok' | 'fail' | 'unknown';
 
+/** One call of a client, from its invocation to its completion. */
 export interface Operation<Input = unknown, Output = unknown> {
   /** The caller. A client has at most one pending operation at a time. */
   readonly client: string;
@@ -31,6 +32,7 @@ export interface Operation<Input = unknown, Output = unknown> {
   readonly line?: number;
 }
 
+/** The operations of all clients, with their times. */
 export type History<Input = unknown, Output = unknown> = readonly Operation<Input, Output>[];
 
 /** Compares by call time. Ties go to the operation that ended first, which keeps session order. */

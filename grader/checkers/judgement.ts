@@ -3,6 +3,7 @@ import type { Operation } from './history.ts';
 import type { TransactionResult } from './transactions/check.ts';
 import type { WeakResult } from './weak/check.ts';
 
+/** A verdict on a history, with its explanation in words and as data. */
 export interface Judgement<Evidence> {
   /** `undecided` is neither a pass nor a failure: a search gave up, or too little was observed. */
   readonly verdict: 'ok' | 'violated' | 'undecided';

@@ -12,6 +12,7 @@ import {
 } from './linearizability/kv-pruning.ts';
 import { CompositeValue } from './value.ts';
 
+/** The sequential specification of an object. */
 export interface Model<State, Input, Output> {
   readonly name: string;
   readonly initial: State;
@@ -372,6 +373,7 @@ export type MultiRegisterInput = readonly (
   | { readonly kind: 'write'; readonly key: string; readonly value: unknown }
 )[];
 
+/** Several registers, which one operation can read and write together. */
 export function multiRegister(
   initial: Readonly<Record<string, unknown>>,
 ): Model<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly unknown[]> {

@@ -142,6 +142,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   inspect(node: NodeId): StateOf<C> | undefined;
   /** Whether the node has booted and not crashed since. A paused node is up. */
   isUp(node: NodeId): boolean;
+  /** Whether the node is between a {@link pause} and its {@link resume}. */
   isPaused(node: NodeId): boolean;
   /**
    * Describes those of `nodes` that are running but have sent nothing for at least a second, as a
@@ -296,6 +297,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
     model: Model<State, Input, Output>,
     history: History<Input, Output>,
   ): void;
+  /** Ends the run with this failure. */
   fail(failure: Failure): never;
   /** Adds an annotation to the trace and to the story of a failure. */
   note(text: string): void;

@@ -4,6 +4,7 @@ import { seconds } from '../results/text.ts';
 import type { ArgumentsOfMethod, Contract, MethodOf, ResultOfMethod } from './contract.ts';
 import type { Cluster, RequestOutcome } from './interface.ts';
 
+/** A call that {@link beginCall} has begun. */
 export interface PendingCall<Result> {
   readonly isDone: boolean;
   /** Runs the cluster until the call has resolved. The run fails if it rejects or takes longer. */

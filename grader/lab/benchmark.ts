@@ -7,6 +7,7 @@ import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeCounts } from '../sim/names.ts';
 
+/** How a lab measures what a correct solution costs. */
 export interface Benchmark<C extends Contract = AnyContract> {
   readonly nodes: NodeCounts;
   /** The name of one operation: `put`. */

@@ -8,6 +8,7 @@ import type { WireMessage } from '../sim/network.ts';
 /** The arguments of one operation of the workload, by name. */
 export type OperationInput = Readonly<Record<string, unknown>>;
 
+/** The clusters, faults and inputs under which the clauses of a lab must hold. */
 export interface Envelope<Input extends OperationInput = OperationInput> {
   /** The clusters. Consecutive seeds take them in turn, so repeat one to try it more often. */
   readonly sizes: readonly [NodeCounts, ...NodeCounts[]];

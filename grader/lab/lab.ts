@@ -161,6 +161,7 @@ export interface SpecificationLab extends Lab {
   readonly parts: readonly Part<SpecificationScenario>[];
 }
 
+/** Whether the nodes of a lab run in the simulation. */
 export const isSimulated = (lab: Lab): lab is SimulatedLab => lab.on === undefined;
 export const isOnServers = (lab: Lab): lab is ServerLab => isSystemName(lab.on);
 export const isSpecification = (lab: Lab): lab is SpecificationLab => lab.on === 'specification';

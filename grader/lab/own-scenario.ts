@@ -4,6 +4,7 @@ import type { Scenario } from './scenario.ts';
 
 export const OWN_SCENARIOS_FILE = 'my.scenarios.ts';
 
+/** A scenario that a student writes. */
 export interface OwnScenario<C extends Contract = AnyContract>
   extends Pick<Scenario<C>, 'title' | 'run' | 'sweep'> {
   /** The part whose invariants watch the run. @default the first part */

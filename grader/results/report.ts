@@ -221,6 +221,7 @@ export interface BuildProblem {
   readonly advice?: string;
 }
 
+/** The result of grading one submission. */
 export interface Report {
   readonly version: 1;
   readonly lab: string;

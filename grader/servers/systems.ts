@@ -23,5 +23,6 @@ export const loadSystem = async (name: SystemName): Promise<System> =>
 type SystemOf<Name extends SystemName> = Awaited<ReturnType<(typeof SYSTEMS)[Name]>>['system'];
 
 export type ServersOf<Name extends SystemName> = Awaited<ReturnType<SystemOf<Name>['create']>>;
+/** The type of one server of a system. */
 export type ServerOf<Name extends SystemName> = ServersOf<Name>['nodes'][number];
 export type SpecOf<Name extends SystemName> = SystemOf<Name>['healthy'];

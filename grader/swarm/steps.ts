@@ -5,6 +5,7 @@
 import type { OperationInput } from '../lab/envelope.ts';
 import type { NodeId } from '../node.ts';
 
+/** One step of the plan of a swarm. */
 export type SwarmStep<Input extends OperationInput = OperationInput> =
   | OperateStep<Input>
   | InjectStep

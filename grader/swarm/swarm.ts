@@ -17,6 +17,7 @@ import { DEFAULT_SCALE, drawPlan, type SwarmScale } from './plan.ts';
 import type { InjectStep, OperateStep, SwarmStep } from './steps.ts';
 import { Triggers } from './triggers.ts';
 
+/** The argument of {@link swarm}. */
 export interface SwarmOptions<C extends Contract, Input extends OperationInput> {
   /** The lab's envelope, or the part of it that this scenario covers. */
   readonly envelope: Envelope<Input>;

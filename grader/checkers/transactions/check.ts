@@ -55,6 +55,7 @@ export interface TransactionOptions {
  */
 export type TransactionVerdict = 'ok' | 'violated' | 'undecided';
 
+/** The verdict on one isolation level, and which others hold or are ruled out. */
 export interface TransactionResult {
   readonly verdict: TransactionVerdict;
   readonly level: Level;

@@ -45,6 +45,7 @@ interface LevelSpec {
   readonly forbids: readonly AnomalyName[];
 }
 
+/** The isolation levels that transactions can be checked for. */
 export const LEVELS = [
   'read-uncommitted',
   'read-committed',
@@ -58,6 +59,7 @@ export const LEVELS = [
   'strong-snapshot-isolation',
   'strict-serializable',
 ] as const;
+/** The name of an isolation level. */
 export type Level = (typeof LEVELS)[number];
 
 const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {

@@ -33,6 +33,7 @@ export interface WeakOptions {
   readonly initial?: unknown;
 }
 
+/** The verdict on a session guarantee or another weak model, with its proof. */
 export interface WeakResult {
   readonly verdict: 'ok' | 'violated';
   readonly model: WeakModel;

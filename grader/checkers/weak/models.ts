@@ -87,6 +87,7 @@ export const WEAK_MODELS = {
   },
 } as const satisfies Record<string, WeakModelSpec>;
 
+/** The name of a session guarantee or another weak model. */
 export type WeakModel = keyof typeof WEAK_MODELS;
 
 export const isWeak = (level: string): level is WeakModel => level in WEAK_MODELS;

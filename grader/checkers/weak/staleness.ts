@@ -17,6 +17,7 @@ export interface StaleRead {
   readonly time: number;
 }
 
+/** How many reads were stale, and by how much. */
 export interface Staleness {
   /** The number of reads of other transactions' writes or of the initial value. */
   readonly reads: number;

@@ -12,6 +12,7 @@ import { sleep } from '../../common.ts';
  */
 export type WriteOutcome = 'ok' | 'fail' | 'unknown';
 
+/** One write of a workload, with its outcome. */
 export interface Write {
   readonly id: number;
   readonly client: number;
@@ -63,6 +64,7 @@ export interface WriteStore {
 const ANSWER_WITHIN_MS = 3000;
 const IDS_PER_CLIENT = 1_000_000;
 
+/** Clients that write to real servers, and record each outcome. */
 export class Workload {
   readonly writes: Write[] = [];
   readonly #store: WriteStore;

@@ -40,6 +40,7 @@ function currentSlowdown(): number {
   return Math.min(SLOWDOWN_MAX, Math.max(1, load / availableParallelism() / 2));
 }
 
+/** A controller and a member of the store on each machine. */
 export class Members {
   readonly store: LiveStore;
   readonly leaseMs: number;

@@ -127,6 +127,7 @@ export type CassandraErrorCode =
   | 'no-answer'
   | 'invalid';
 
+/** A failed request to Cassandra. */
 export class CassandraError extends ClientError {
   override readonly name = 'CassandraError';
   readonly code: CassandraErrorCode;

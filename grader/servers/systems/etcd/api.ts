@@ -261,6 +261,7 @@ export type EtcdErrorCode =
   | 'no-space'
   | 'refused';
 
+/** A failed request to etcd. */
 export class EtcdError extends ClientError {
   override readonly name = 'EtcdError';
   readonly code: EtcdErrorCode;

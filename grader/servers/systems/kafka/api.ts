@@ -190,6 +190,7 @@ export interface KafkaCluster {
   log(...values: readonly unknown[]): void;
 }
 
+/** A failed request to Kafka. */
 export class KafkaError extends ClientError {
   override readonly name = 'KafkaError';
   /**

@@ -40,6 +40,7 @@ const SEVERE = /\b(FATAL|PANIC|ERROR)\b/;
 /** An invalid setting is logged at level LOG, and the FATAL after it does not name the setting. */
 const WRONG_SETTING = /LOG: .*(parameter|in file) "/;
 
+/** One PostgreSQL server, as a scenario sees it. */
 export class PgServer extends Server implements PgNode {
   readonly #capabilities: ReadonlySet<Capability>;
   readonly #database: string;

@@ -83,6 +83,7 @@ export function fieldsOf(list: readonly string[]): Readonly<Record<string, strin
  */
 export type RedisErrorCode = 'unreachable' | 'no-answer' | 'refused';
 
+/** A failed request to Redis. */
 export class RedisError extends ClientError {
   override readonly name = 'RedisError';
   readonly code: RedisErrorCode;
