@@ -17,15 +17,18 @@ import { changeState, labState } from '../workspace/state.ts';
 import { todosIn } from '../workspace/todos.ts';
 import { displayPath, findWorkspace, startLab, workFolder } from '../workspace/workspace.ts';
 
-function apiPathOf(lab: Lab): string[] {
-  return isOnServers(lab) ? ['servers', 'systems', lab.on, 'api.ts'] : ['node.ts'];
-}
+const referencePage = (name: string) => join(ROOT, 'docs', 'reference', name);
+
+const apiFileOf = (lab: Lab) =>
+  isOnServers(lab)
+    ? join(ROOT, 'grader', 'servers', 'systems', lab.on, 'api.ts')
+    : referencePage('node-api.md');
 
 /** Points to the API that the program may use, or for a specification to the model checker. */
 function helpLineFor(lab: Lab, folder: string, command: string): string {
   if (isSpecification(lab))
     return `  check    ${command} tla check ${displayPath(join(folder, lab.entry))}`;
-  return `  api      ${displayPath(join(ROOT, 'grader', ...apiPathOf(lab)))} (all that it may use)`;
+  return `  api      ${displayPath(apiFileOf(lab))} (all that it may use)`;
 }
 
 const LABEL_COLUMNS = 11;
@@ -43,7 +46,7 @@ function startScenarios(ui: Ui, root: string, lab: Lab): number {
   ui.out(
     ui.style.colours.bold(lab.title),
     isNew ? `  new      ${file}` : `  kept     ${file} (yours)`,
-    `  api      ${displayPath(join(ROOT, 'grader', 'cluster', 'interface.ts'))} (all faults)`,
+    `  api      ${displayPath(referencePage('cluster-api.md'))} (all faults)`,
     `  then     ${ui.command} test ${lab.slug} M`,
   );
   return 0;

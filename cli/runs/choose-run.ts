@@ -6,7 +6,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
-import { type OpenOptions, type Replay, type ReplayOptions, replay } from '../../grader/grading/replay.ts';
+import {
+  type OpenOptions,
+  type Replay,
+  type ReplayOptions,
+  replay,
+} from '../../grader/grading/replay.ts';
 import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { findScenario as findSimulatedScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
@@ -147,7 +152,12 @@ function lastSeed(root: string, slug: string, scenario: string): number {
 
 /** The first seed of `lab test` with which a program fails, or else seed 1. */
 async function firstFailingSeed(program: OpenOptions, scenario: string): Promise<number> {
-  const report = await grade({ ...program, only: [scenario], seeds: { mode: 'test' }, shrinkBudget: 0 });
+  const report = await grade({
+    ...program,
+    only: [scenario],
+    seeds: { mode: 'test' },
+    shrinkBudget: 0,
+  });
   return report.parts[0]?.scenarios[0]?.firstBad?.seed ?? 1;
 }
 

@@ -4,7 +4,6 @@ import type { Benchmark, Figures } from '../lab/benchmark.ts';
 import { scenariosOf } from '../lab/lab.ts';
 import { type OpenOptions, withSession } from './replay.ts';
 
-const OPERATIONS = 40;
 /** Recovery depends on random timeouts, so each figure is the median of several runs. */
 const SEEDS = [1, 2, 3, 4, 5];
 
@@ -22,7 +21,15 @@ export function runBenchmark(benchmark: Benchmark, options: OpenOptions): Promis
       const run = (cluster: Cluster) => {
         runs[i] = measure(benchmark, cluster);
       };
-      const scenario = { id, title, lookAt, points: 0, nodes: benchmark.nodes, run };
+      const scenario = {
+        id,
+        title,
+        lookAt,
+        points: 0,
+        nodes: benchmark.nodes,
+        bypassesWorkload: true,
+        run,
+      };
       const { result } = await session.run(scenario, seed);
       if (result.verdict !== 'passed')
         return { kind: 'failed', reason: result.finding?.evidence ?? result.undecided ?? '' };
@@ -38,7 +45,7 @@ export function runBenchmark(benchmark: Benchmark, options: OpenOptions): Promis
   });
 }
 
-function measure({ setUp, operate, fault }: Benchmark, cluster: Cluster): Figures {
+function measure({ operations = 40, setUp, operate, fault }: Benchmark, cluster: Cluster): Figures {
   const fsyncCount = () =>
     cluster.nodes.reduce((sum, node) => sum + cluster.boundaryCount(node, 'fsync'), 0);
   const timed = (action: () => void) => {
@@ -50,18 +57,18 @@ function measure({ setUp, operate, fault }: Benchmark, cluster: Cluster): Figure
   // The first operation pays for finding the leader, opening files and the like.
   operate(cluster, 0);
   const [messagesBefore, fsyncsBefore] = [cluster.count('messages'), fsyncCount()];
-  const latenciesMs = Array.from({ length: OPERATIONS }, (_, i) =>
+  const latenciesMs = Array.from({ length: operations }, (_, i) =>
     timed(() => operate(cluster, i + 1)),
   );
   const figures = {
-    messages: (cluster.count('messages') - messagesBefore) / OPERATIONS,
-    fsyncs: (fsyncCount() - fsyncsBefore) / OPERATIONS,
+    messages: (cluster.count('messages') - messagesBefore) / operations,
+    fsyncs: (fsyncCount() - fsyncsBefore) / operations,
     latencyMs: median(latenciesMs),
   };
   if (fault === undefined) return figures;
   const recoveryMs = timed(() => {
     fault.inject(cluster);
-    operate(cluster, OPERATIONS + 1);
+    operate(cluster, operations + 1);
   });
   return { ...figures, recoveryMs };
 }

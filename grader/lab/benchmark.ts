@@ -12,6 +12,8 @@ export interface Benchmark<C extends Contract = AnyContract> {
   readonly nodes: NodeCounts;
   /** The name of one operation: `put`. */
   readonly operation: string;
+  /** How many are measured. @default 40 */
+  readonly operations?: number;
   /** Runs until the cluster is ready, such as until it has a leader. This is not measured. */
   setUp?(cluster: Cluster<C>): void;
   /** Runs the operation with this index to its end, retrying as a client would. */

@@ -91,7 +91,7 @@ export interface SimulatedLab<C extends Contract = AnyContract>
    */
   readonly sealed?: readonly string[];
   /** Called at the start of every run, before the nodes boot. Subscribe to outputs here. */
-  readonly prepare?: (cluster: Cluster<C>) => void;
+  readonly prepare?: (cluster: Cluster<C>, scenario?: Scenario<C>) => void;
   /**
    * Creates the invariants for one run of a scenario. Each sees every event of that run. Return
    * only those that the handout has required by the scenario's part.

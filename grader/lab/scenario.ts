@@ -148,6 +148,11 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
    * Schedules that no node can tell apart are tried only once.
    */
   readonly orders?: number;
+  /**
+   * The grader sets this on a student's own scenarios and on benchmarks. They call the nodes directly,
+   * so `prepare` and `invariants` must leave out what depends on the records of the lab's workload.
+   */
+  readonly bypassesWorkload?: boolean;
   /** The body of a scripted scenario. In a random scenario, it runs after the plan. */
   readonly run: (cluster: Cluster<C>) => void;
 }

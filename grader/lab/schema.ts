@@ -111,6 +111,7 @@ const scenarioFields = {
   sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
   sweepOf: z.array(z.string()).optional(),
   orders: count.optional(),
+  bypassesWorkload: z.boolean().optional(),
 } satisfies FieldSchemas<Scenario>;
 
 const { points, seeds, hidden, ...huntFields } = scenarioFields;
@@ -190,6 +191,7 @@ const simulated = z.strictObject({
     .strictObject({
       nodes: nodeCounts,
       operation: text,
+      operations: positive.optional(),
       setUp: callback.optional(),
       operate: callback,
       fault: z.strictObject({ text, inject: callback }).optional(),

@@ -1,9 +1,12 @@
 /** Clocks: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
 import { invariants } from './checks/invariants.ts';
 import { eventsOf } from './checks/workload.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
+import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { lamport } from './scenarios/a-lamport.ts';
 import { vector } from './scenarios/b-vector.ts';
@@ -33,6 +36,8 @@ export default defineLab({
     clocksApartMs: { l: 60_000, m: 60_000, v: 60_000, b: 60_000 },
   },
   hours: '4–8',
+  legend,
+  benchmark,
   outputFormatters,
   explain,
   prepare: (cluster) => void eventsOf(cluster),

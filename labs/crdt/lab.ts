@@ -1,4 +1,5 @@
 /** Replicated data: the definition of the lab. */
+
 import { type Cluster, defineLab, type Scenario } from 'faultlab';
 import { recordCalls } from '../kit/calls.ts';
 import { clauses } from './checks/clauses.ts';
@@ -8,6 +9,7 @@ import { trackHorizons } from './checks/set-knowledge.ts';
 import { sharedSetChecker } from './checks/shared-set.ts';
 import { stateChecker } from './checks/states.ts';
 import { textChecker } from './checks/text.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
@@ -54,11 +56,14 @@ export default defineLab({
   peers: { r: ['r'], g: ['g'], t: ['t'], s: ['s'], j: ['s'], l: ['l'] },
   randomize: { names: ['r', 'g', 't', 's', 'j', 'l'], clocksApartMs: 60_000 },
   hours: '14–20',
+  benchmark,
   messageFormatters,
   outputFormatters,
   explain,
   // The checker must see all outputs, so it is created before the nodes boot.
-  prepare: (cluster) => void checkers[nodePrefixOf(cluster)]?.(cluster),
+  prepare(cluster, scenario) {
+    if (!scenario?.bypassesWorkload) checkers[nodePrefixOf(cluster)]?.(cluster);
+  },
   diagnose,
   invariants: ({ nodes }) => [
     ...(hasKind(nodes, 'g') ? [recordCalls()] : []),

@@ -1,11 +1,14 @@
 /** A key-value store on Raft: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { kvWorkload } from './checks/workload.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
+import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { stateMachine } from './scenarios/a-state-machine.ts';
 import { exactlyOnce } from './scenarios/b-exactly-once.ts';
@@ -28,6 +31,8 @@ export default defineLab({
   },
   diagnose,
   hours: '8–15',
+  legend,
+  benchmark,
   randomize: { names: ['n', 'c'], clocksApartMs: 60_000 },
   prepare: (cluster) => void kvWorkload(cluster),
   outputFormatters,

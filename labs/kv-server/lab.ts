@@ -1,9 +1,12 @@
 /** A key-value server and a lock: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { server } from './scenarios/a-server.ts';
 import { network } from './scenarios/b-network.ts';
@@ -28,6 +31,8 @@ export default defineLab({
     c: ['get', 'put', 'acquire', 'release', 'acquireLease', 'renewLease', 'releaseLease', 'write'],
   },
   hours: '5–10',
+  legend,
+  benchmark,
   randomize: { names: ['c'], clocksApartMs: 60_000 },
   diagnose,
   clauses,

@@ -1,8 +1,10 @@
 /** A leaderless store: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { trackParticipation } from './checks/invariants.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { explain } from './feedback/questions.ts';
 import { ring } from './scenarios/a-ring.ts';
@@ -25,6 +27,7 @@ export default defineLab({
   randomize: { names: ['n'], clocksApartMs: 1000 },
   diagnose,
   hours: '18–25',
+  benchmark,
   explain,
   envelope,
   clauses,

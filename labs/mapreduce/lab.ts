@@ -1,8 +1,10 @@
 /** MapReduce: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
@@ -28,6 +30,7 @@ export default defineLab({
   randomize: { names: ['w'], clocksApartMs: 60_000 },
   diagnose,
   hours: '8–12',
+  benchmark,
   outputFormatters,
   explain,
   clauses,

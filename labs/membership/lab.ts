@@ -1,10 +1,12 @@
 /** Membership: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
 import { recordCalls } from '../kit/calls.ts';
 import { clauses } from './checks/clauses.ts';
 import { detectorChecker } from './checks/detector.ts';
 import { envelope } from './checks/envelope.ts';
 import { groupOf, observeCrashes } from './checks/group.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
@@ -29,6 +31,7 @@ export default defineLab({
   peers: { h: ['w'], w: ['h'], n: ['n'], j: ['n'] },
   randomize: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
   hours: '10–16',
+  benchmark,
   clauses,
   envelope,
   hunts,

@@ -1,4 +1,5 @@
 /** Paxos: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
 import { recordCalls } from '../kit/calls.ts';
 import { acceptorInvariant } from './checks/acceptors.ts';
@@ -6,10 +7,12 @@ import { CLAUSES } from './checks/clauses.ts';
 import { ENVELOPE } from './checks/envelope.ts';
 import { learnerInvariant } from './checks/learners.ts';
 import { ledgerOf } from './checks/ledger.ts';
-import { proposerInvariant } from './checks/proposers.ts';
+import { anyValueIsAllowed, proposerInvariant } from './checks/proposers.ts';
 import { trafficInvariant } from './checks/tester.ts';
 import { wellFormed } from './checks/well-formed.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
+import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { acceptor } from './scenarios/a-acceptor.ts';
 import { singleDecree } from './scenarios/b-single-decree.ts';
@@ -30,6 +33,8 @@ export default defineLab({
   peers: { a: [], p: ['a'], r: ['a', 'r'], t: ['a'] },
   randomize: { names: ['a', 'p', 'r'], clocksApartMs: 60_000 },
   hours: '12–16',
+  legend,
+  benchmark,
   clauses: CLAUSES,
   envelope: ENVELOPE,
   hunts,
@@ -37,7 +42,8 @@ export default defineLab({
   outputFormatters,
   explain,
   prepare: (cluster) => void ledgerOf(cluster, cluster.nodes),
-  invariants: () => [
+  invariants: ({ bypassesWorkload }) => [
+    ...(bypassesWorkload ? [anyValueIsAllowed] : []),
     recordCalls(),
     wellFormed,
     trafficInvariant(),

@@ -1,10 +1,13 @@
 /** Raft: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
 import { conformance } from './checks/conformance.ts';
 import { invariants } from './checks/invariants.ts';
 import { raft } from './checks/workload.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters } from './feedback/format.ts';
+import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { election } from './scenarios/a-election.ts';
 import { replication } from './scenarios/b-replication.ts';
@@ -24,6 +27,8 @@ export default defineLab({
   diagnose,
   conformance,
   hours: '25–40',
+  legend,
+  benchmark,
   messageFormatters,
   prepare: raft,
   invariants,

@@ -3,8 +3,10 @@
 import { defineLab, type Scenario } from 'faultlab';
 import { invariants } from './checks/invariants.ts';
 import type { ReplicatedKvContract } from './checks/types.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters } from './feedback/format.ts';
+import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { diskFaults } from './scenarios/a-disk-faults.ts';
 import { durability } from './scenarios/a-durability.ts';
@@ -31,6 +33,8 @@ export default defineLab({
   },
   diagnose,
   hours: '20–30',
+  legend,
+  benchmark,
   randomize: { names: ['s', 'n', 'c'], clocksApartMs: 60_000 },
   messageFormatters,
   invariants,

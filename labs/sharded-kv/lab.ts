@@ -4,8 +4,10 @@ import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { invariants } from './checks/invariants.ts';
 import { observedState } from './checks/observed-state.ts';
+import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
+import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { controller } from './scenarios/a-controller.ts';
 import { staticShards } from './scenarios/b-static-shards.ts';
@@ -49,6 +51,8 @@ export default defineLab({
   },
   diagnose,
   hours: '32–48',
+  legend,
+  benchmark,
   outputFormatters,
   // Only clients get random names, because the contract fixes the rest: `k1` … are the controllers,
   // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.

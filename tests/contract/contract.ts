@@ -65,11 +65,11 @@ async function runReference(lab: SimulatedLab, solution: string, scenarios: read
   let needs = new Set<Resource>();
   const instrumented: SimulatedLab = {
     ...lab,
-    prepare(cluster) {
+    prepare(cluster, scenario) {
       cluster.onBoot((node) => {
         if (cluster.diskBytes(node) > 0) needs.add('disk');
       });
-      lab.prepare?.(cluster);
+      lab.prepare?.(cluster, scenario);
     },
     invariants: (scenario) => [
       { name: 'uses the network', onSend: () => void needs.add('network') },

@@ -104,10 +104,10 @@ class CoverageRecorder {
   constructor(lab: SimulatedLab) {
     this.lab = {
       ...lab,
-      prepare: (cluster) => {
+      prepare: (cluster, scenario) => {
         this.#readLastRun();
         if (cluster instanceof SimCluster) this.#cluster = cluster;
-        lab.prepare?.(cluster);
+        lab.prepare?.(cluster, scenario);
       },
     };
   }

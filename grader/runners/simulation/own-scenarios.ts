@@ -32,11 +32,13 @@ export async function withOwnScenarios<L extends Lab>(
   const scenarios = own.map(({ part, nodes, seeds = 5, run, ...rest }, i): Scenario => {
     const id = `${partId}${i + 1}`;
     const model = (lab.parts.find(({ id }) => id === part) ?? lab.parts[0])?.scenarios[0];
-    if (model !== undefined) models.set(id, model);
+    if (model !== undefined)
+      models.set(id, { ...model, nodes: nodes ?? model.nodes, bypassesWorkload: true });
     return {
       ...rest,
       id,
       points: 0,
+      bypassesWorkload: true,
       nodes: nodes ?? model?.nodes ?? 1,
       seeds: { test: seeds, grade: seeds },
       lookAt: `is the code wrong, or the scenario? (${OWN_SCENARIOS_FILE})`,
@@ -53,7 +55,7 @@ export async function withOwnScenarios<L extends Lab>(
 /** An exception in a lab's scenario is the grader's fault. In a student's, it is an assertion. */
 function runOwn(cluster: Cluster, run: (cluster: Cluster) => unknown, file: string): void {
   try {
-    const result = run(cluster);
+    const result = run(withHostValues(cluster));
     if (!(result instanceof Promise)) return;
     result.catch(() => {});
     throw new Error('run must not be async: time passes only in calls such as cluster.run(ms)');
@@ -71,4 +73,23 @@ function runOwn(cluster: Cluster, run: (cluster: Cluster) => unknown, file: stri
       evidence: `${location ?? OWN_SCENARIOS_FILE}: ${message.replaceAll(/\s+/g, ' ').trim()}`,
     });
   }
+}
+
+/** The methods of a cluster through which values of a node reach the scenario. */
+const VALUE_METHODS: readonly PropertyKey[] = ['invoke', 'inspect', 'request', 'onEmit'];
+
+/** Values from a realm have its prototypes, so `assert.deepEqual` would call equal ones different. */
+function withHostValues(cluster: Cluster): Cluster {
+  const cloning = (argument: unknown) =>
+    typeof argument === 'function'
+      ? (...values: unknown[]) => argument(...structuredClone(values))
+      : argument;
+  return new Proxy(cluster, {
+    get(target, name) {
+      const member = Reflect.get(target, name);
+      if (typeof member !== 'function') return member;
+      if (!VALUE_METHODS.includes(name)) return member.bind(target);
+      return (...args: unknown[]) => structuredClone(member.apply(target, args.map(cloning)));
+    },
+  });
 }

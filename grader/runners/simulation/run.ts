@@ -225,7 +225,7 @@ function execute(
   plan: readonly Step[],
   onStep: (step: Step | undefined) => void,
 ): void {
-  lab.prepare?.(cluster);
+  lab.prepare?.(cluster, scenario);
   scenario.prepare?.(cluster);
   for (const step of [...plan].sort((a, b) => a.atMs - b.atMs)) {
     if (step.atMs > cluster.nowMs) cluster.run(step.atMs - cluster.nowMs);

@@ -1,0 +1,32 @@
+/** What it costs to choose a command with five acceptors and three replicas. */
+import type { Benchmark } from 'faultlab';
+import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
+import { replicasIn } from '../contract.ts';
+
+const WAIT_MS = 10_000;
+
+function awaitLeader(cluster: PaxosCluster): string {
+  const find = () => replicasIn(cluster.nodes).find((id) => cluster.inspect(id)?.role === 'leader');
+  cluster.runUntil(() => find() !== undefined, WAIT_MS);
+  return find() ?? cluster.ids.r1;
+}
+
+function appliedValues(cluster: PaxosCluster): ReadonlySet<unknown> {
+  return cluster.state('benchmark', () => {
+    const values = new Set<unknown>();
+    cluster.onEmit((_node, _name, { value }) => values.add(value));
+    return values;
+  });
+}
+
+export const benchmark: Benchmark<PaxosContract> = {
+  nodes: { a: 5, r: 3 },
+  operation: 'command',
+  operate(cluster, i) {
+    const applied = appliedValues(cluster);
+    cluster.invoke(awaitLeader(cluster), 'propose', `command${i}`);
+    cluster.runUntil(() => applied.has(`command${i}`), WAIT_MS);
+  },
+  fault: { text: 'the leader crashes', inject: (cluster) => cluster.crash(awaitLeader(cluster)) },
+  reference: { messages: 10.4, fsyncs: 12.5, latencyMs: 6.4, recoveryMs: 372 },
+};
