@@ -2,7 +2,9 @@
  * Amazon DynamoDB's DNS, 19 October 2025, in miniature: a control-plane race that empties a record.
  */
 import { defineOutage } from 'faultlab';
-import { RANDOM_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
+import { clauses } from './checks/clauses.ts';
+import { ENVELOPE, NODES } from './checks/envelope.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { DnsRaceContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -15,15 +17,15 @@ import {
   repairsRecords,
   survivesLateChanges,
   survivesLongStall,
+  survivesLostCalls,
   survivesLostEnactor,
   survivesStalledRepair,
   survivesStalls,
   survivesTwoStalls,
   survivesWithoutPlanner,
 } from './scenarios/f-fix.ts';
+import { anyFaults, hunts } from './scenarios/h-swarm.ts';
 import { repairedByHand, staysEmpty } from './scenarios/r-reproduce.ts';
-
-const NODES = { d: 1, p: 1, e: 3 };
 
 export default defineOutage<DnsRaceContract>({
   slug: 'aws-dynamodb-dns-2025',
@@ -40,6 +42,9 @@ export default defineOutage<DnsRaceContract>({
   peers: { d: [], p: ['d'], e: ['d'], o: [] },
   outputFormatters,
   diagnose,
+  clauses,
+  envelope: ENVELOPE,
+  hunts,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -64,7 +69,7 @@ export default defineOutage<DnsRaceContract>({
     {
       id: 'F1',
       title: 'an enactor that stalls after its check does no harm when it continues',
-      points: 6,
+      points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'how out of date may an enactor be by the time it writes?',
@@ -73,7 +78,7 @@ export default defineOutage<DnsRaceContract>({
     {
       id: 'F2',
       title: 'an enactor that stalls in the middle of its changes does no harm either',
-      points: 6,
+      points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'which changes of a round know that time has passed?',
@@ -82,7 +87,7 @@ export default defineOutage<DnsRaceContract>({
     {
       id: 'F3',
       title: 'an enactor that stalls for up to ten minutes does no harm either',
-      points: 6,
+      points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'which constant in your repair is a length of time, or a number of plans?',
@@ -99,7 +104,7 @@ export default defineOutage<DnsRaceContract>({
     {
       id: 'F5',
       title: 'without one enactor, and while another stalls, endpoints are up to date',
-      points: 5,
+      points: 4,
       nodes: NODES,
       lookAt: 'what if the enactor that your repair relies on is the one that is gone?',
       run: survivesLostEnactor,
@@ -156,6 +161,23 @@ export default defineOutage<DnsRaceContract>({
       seeds: SCRIPTED_SEEDS,
       lookAt: 'who can still stop a change once it has been sent?',
       run: survivesLateChanges,
+    },
+    {
+      id: 'F12',
+      title: 'calls that get no answer for minutes cost no endpoint its addresses',
+      points: 2,
+      nodes: NODES,
+      seeds: SCRIPTED_SEEDS,
+      lookAt: 'what does the rest of a round assume about a call that has failed?',
+      run: survivesLostCalls,
+    },
+    {
+      id: 'F13',
+      title: 'faults that come together, at any call, do no harm',
+      points: 2,
+      seeds: SWARM_SEEDS,
+      lookAt: 'which of the faults in the story does your code not expect?',
+      ...anyFaults,
     },
   ],
 });

@@ -21,10 +21,10 @@ export class Enactor {
     for (const endpoint of this.#dns.endpoints) {
       inUse.add(await this.#advance(endpoint, newest));
     }
-    // Endpoints only move forward, so an old plan that none had in this round will never be used
-    // again.
+    // Endpoints only move forward, so a plan that is older than all that they had in this round
+    // will never be used again.
     for (const plan of plans) {
-      if (plan < newest - GENERATIONS_KEPT && !inUse.has(plan)) await this.#dns.remove(plan);
+      if (plan < Math.min(newest - GENERATIONS_KEPT, ...inUse)) await this.#dns.remove(plan);
     }
   }
 

@@ -20,7 +20,7 @@ const FIELD_DECLARATION = 'readonly #dns: Dns;';
 const CHANGE_CALL = 'const outcome = await this.#dns.change(change);';
 const REPAIR_CALL =
   "if (outcome === 'inconsistent') await this.#dns.change({ ...change, repair: true });";
-const IS_OLD = 'plan < newest - GENERATIONS_KEPT && !inUse.has(plan)';
+const IS_OLD = 'plan < Math.min(newest - GENERATIONS_KEPT, ...inUse)';
 const NEWEST = 'const newest = plans.at(-1) ?? 0;';
 
 export default defineMutants([
@@ -302,5 +302,37 @@ export default defineMutants([
     killedBy: 'F7',
     find: 'of this.#dns.endpoints)',
     replace: 'of this.#dns.endpoints.slice(0, -1))',
+  }),
+  {
+    name: 'cleans-up-after-errors',
+    bug: 'An endpoint that gives no answer is skipped, and clean-up removes the plan that it still has.',
+    killedBy: 'F12',
+    edit: [
+      {
+        file: 'enact.ts',
+        find: 'await this.#advance(endpoint, newest)',
+        replace: 'await this.#advance(endpoint, newest).catch(() => newest)',
+      },
+    ],
+  },
+  {
+    name: 'applied-before-it-is',
+    bug: 'A plan counts as applied when its round begins, so a round that fails is not made up for.',
+    killedBy: 'F12',
+    edit: [
+      { file: 'enact.ts', find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#applied = 0;` },
+      {
+        file: 'enact.ts',
+        find: NEWEST,
+        replace: `${NEWEST}\nif (newest <= this.#applied) return;\nthis.#applied = newest;`,
+      },
+    ],
+  },
+  mutate('second-try-without-condition', {
+    bug: 'A change that got no answer is sent once more, without its condition.',
+    killedBy: 'F13',
+    find: CHANGE_CALL,
+    replace:
+      'const outcome = await this.#dns.change(change).catch(() => this.#dns.change({ endpoint, plan: newest }));',
   }),
 ]);

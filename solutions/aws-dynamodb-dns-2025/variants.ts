@@ -45,7 +45,39 @@ const variants: readonly Variant[] = [
   {
     name: 'condition-alone',
     what: 'Clean-up does not look at what is in use: with conditions, no endpoint goes back anyway.',
-    edit: [edit(' && !inUse.has(plan)', '')],
+    edit: [edit(', ...inUse', '')],
+  },
+  {
+    name: 'spares-what-it-read',
+    what: 'Clean-up spares just the plans that endpoints had in this round.',
+    edit: [edit(', ...inUse)', ') && !inUse.has(plan)')],
+  },
+  {
+    name: 'long-lease',
+    what: 'Conditions, and a lease of 18 s only to save requests.',
+    edit: [edit(PLANS, `if ((await this.#dns.lease(18_000)) === undefined) return;\n${PLANS}`)],
+  },
+  {
+    name: 'strict',
+    what: 'The reference, which throws when the system breaks a promise about rounds or plans.',
+    edit: [
+      edit(
+        'async round(',
+        `#notBeforeMs = 0;
+
+  async round(): Promise<void> {
+    if (performance.now() < this.#notBeforeMs) throw new Error('a round comes too early');
+    this.#notBeforeMs = Infinity;
+    await this.#enact().finally(() => (this.#notBeforeMs = performance.now() + 999));
+  }
+
+  async #enact(`,
+      ),
+      edit(
+        PLANS,
+        `${PLANS}\nif (plans.length === 0 || plans.some((plan, i) => plan <= plans[i - 1])) throw new Error('plans: ' + plans);`,
+      ),
+    ],
   },
   {
     name: 'independent',

@@ -2,12 +2,12 @@
  * The grader's model of the control plane: it follows the outputs of the DNS service, injects
  * faults into the enactors, and measures. No measurement relies on what the student's code reports.
  */
-import { type Cluster, type Emitted, nodesOfKind, type WireMessage } from 'faultlab';
+import { type Emitted, nodesOfKind, type WireMessage } from 'faultlab';
 import type { Disturbance, Plan } from '../contract.ts';
-import type { DnsRaceContract } from './types.ts';
+import type { DnsCluster, DnsRaceContract } from './types.ts';
 
 const DNS = 'd1';
-const PLANNER = 'p1';
+export const PLANNER = 'p1';
 const ENDPOINTS = 12;
 /** A plan that is more than this many generations older than the one applied is cleaned up. */
 export const GENERATIONS_KEPT = 10;
@@ -33,7 +33,7 @@ interface RecordChange {
   readonly newest: Plan;
 }
 
-interface OutdatedRecord extends RecordChange {
+export interface OutdatedRecord extends RecordChange {
   readonly forMs: number;
 }
 
@@ -46,9 +46,14 @@ const INITIAL_RECORD: RecordChange = {
   newest: 1,
 };
 
+export const controlPlaneOf = (cluster: DnsCluster) =>
+  cluster.state('control plane', () => new ControlPlane(cluster));
+
 export class ControlPlane {
   readonly enactors: readonly string[];
-  readonly #cluster: Cluster<DnsRaceContract>;
+  /** When a plan was last deleted by hand. */
+  deletedAtMs = Number.NEGATIVE_INFINITY;
+  readonly #cluster: DnsCluster;
   readonly #publishedAtMs = new Map<Plan, number>([[1, 0]]);
   readonly #plans = new Set<Plan>([1]);
   /** For each removed plan, the node that removed it. */
@@ -59,7 +64,7 @@ export class ControlPlane {
   #otherCause: string | undefined;
   #onChange: ((change: RecordChange) => void) | undefined;
 
-  constructor(cluster: Cluster<DnsRaceContract>) {
+  constructor(cluster: DnsCluster) {
     this.#cluster = cluster;
     this.enactors = nodesOfKind(cluster, 'e');
     // Every endpoint starts with a record, so that one which no enactor ever writes is checked too.
@@ -90,12 +95,15 @@ export class ControlPlane {
 
   /** The endpoint that has gone longest without the plan that it should have. */
   get stalestRecord(): OutdatedRecord {
+    const all = [...this.#records.keys()].map((endpoint) => this.recordOf(endpoint));
+    return all.reduce((stalest, record) => (record.forMs > stalest.forMs ? record : stalest));
+  }
+
+  /** The last change of an endpoint, and for how long its plan has been outdated. */
+  recordOf(endpoint: string): OutdatedRecord {
     const { nowMs } = this.#cluster;
-    const all = [...this.#records.values()].map((record) => {
-      const outdatedAtMs = this.#publishedAtMs.get(record.plan + 1) ?? nowMs;
-      return { ...record, forMs: nowMs - outdatedAtMs };
-    });
-    return all.sort((a, b) => b.forMs - a.forMs)[0] ?? { ...INITIAL_RECORD, forMs: 0 };
+    const record = this.#records.get(endpoint) ?? INITIAL_RECORD;
+    return { ...record, forMs: nowMs - (this.#publishedAtMs.get(record.plan + 1) ?? nowMs) };
   }
 
   /** How many plans the service keeps. */
@@ -149,6 +157,7 @@ export class ControlPlane {
   /** Simulates an operator who deletes the newest plan that an endpoint has. */
   deletePlanInUse(): void {
     const plan = Math.max(...[...this.#records.values()].map((record) => record.plan));
+    this.deletedAtMs = this.#cluster.nowMs;
     this.#otherCause = `plan ${plan} was deleted by hand`;
     this.#cluster.markChart(`plan ${plan}, which is in use, is deleted by hand`);
     this.#cluster.invoke(DNS, 'removePlan', plan, 'console');
@@ -184,7 +193,7 @@ export class ControlPlane {
 
   /**
    * Pauses an enactor until all endpoints have a plan `generations` newer than `plan`, and for
-   * `moreMs` longer.
+   * `extraMs` longer.
    */
   stallUntil(enactor: string, plan: Plan, generations: number, extraMs = 0): void {
     const cluster = this.#cluster;

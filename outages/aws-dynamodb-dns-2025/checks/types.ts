@@ -1,4 +1,5 @@
 /** The types of the outage's nodes, as scenarios see them. */
+import type { Cluster } from 'faultlab';
 import type { DnsOutputs, DnsRpcs } from '../contract.ts';
 import type { DnsService } from '../skeleton/system/dns.ts';
 
@@ -7,3 +8,5 @@ export interface DnsRaceContract {
   rpcs: DnsRpcs;
   outputs: DnsOutputs;
 }
+
+export type DnsCluster = Cluster<DnsRaceContract>;

@@ -1,0 +1,55 @@
+/**
+ * A swarm for outages whose faults are events of their own world, such as a bad file or a deleted
+ * plan. These may not overlap at will, as the faults of `swarm()` do. So a run is a sequence of
+ * episodes, and the lab plays each one and decides how much time it takes.
+ */
+import { type Cluster, type Contract, type Envelope, planned, type Scenario } from 'faultlab';
+
+type Episode = Readonly<Record<string, unknown>>;
+
+export interface EpisodeOptions<C extends Contract, Input extends Episode> {
+  /** An episode has one value of each of its `inputs`. */
+  readonly envelope: Envelope<Input>;
+  /** How many episodes a run has; it picks one entry. */
+  readonly counts: readonly number[];
+  /** Runs before the first episode. */
+  begin(cluster: Cluster<C>): void;
+  /**
+   * Plays one episode, and may let time pass. Shrinking drops any episodes, so it must skip or
+   * weaken one that would now leave the contract.
+   */
+  play(cluster: Cluster<C>, episode: Input): void;
+  /** Runs after the last episode. */
+  end(cluster: Cluster<C>): void;
+}
+
+/** The chance that a run may use a value. One that may use all meets each combination rarely. */
+const VALUE_CHANCE = 0.6;
+
+/** Builds a scenario or a hunt: `{ id: 'H1', title, lookAt, needs, ...episodes(options) }`. */
+export function episodes<C extends Contract, Input extends Episode>(
+  options: EpisodeOptions<C, Input>,
+): Required<Pick<Scenario<C>, 'nodes' | 'envelope' | 'prepare' | 'plan' | 'actions' | 'run'>> {
+  const { envelope, counts, begin, play, end } = options;
+  const actions = {
+    // A plan is untyped data; its inputs were drawn from the envelope.
+    episode: (cluster: Cluster, { input }: { input: Episode }) =>
+      play(cluster as Cluster<C>, input as Input),
+  };
+  return {
+    nodes: envelope.sizes[0],
+    envelope,
+    prepare: begin,
+    ...planned(actions, (draw) => {
+      const subsets = Object.entries<readonly unknown[]>(envelope.inputs).map(([name, values]) => {
+        const subset = values.filter(() => draw.chance(VALUE_CHANCE));
+        return { name, values: subset.length > 0 ? subset : values };
+      });
+      return Array.from({ length: draw.pick(counts) }, () => {
+        const input = subsets.map(({ name, values }) => [name, draw.pick(values)]);
+        return { atMs: 0, do: 'episode' as const, input: Object.fromEntries(input) };
+      });
+    }),
+    run: end,
+  };
+}

@@ -1,0 +1,96 @@
+/** The checks of part F: every endpoint has addresses and a recent plan, and old plans go. */
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { type ControlPlane, controlPlaneOf, type OutdatedRecord } from './control-plane.ts';
+import type { DnsCluster } from './types.ts';
+
+export const STALE_MAX_MS = 30_000;
+export const PLANS_MAX = 50;
+export const REQUESTS_PER_S_MAX = 40;
+const CHECK_EVERY_MS = 1000;
+
+const ROLLBACK_QUESTION =
+  'this change has set the endpoint back: what would have made the service refuse it?';
+
+const graceOf = (cluster: DnsCluster) => cluster.state('grace', () => ({ untilMs: 0 }));
+
+/** Lets the enactors be behind for `forMs`, and gives them the contract's time to catch up. */
+export function allowCatchingUp(cluster: DnsCluster, forMs = 0): void {
+  const grace = graceOf(cluster);
+  grace.untilMs = Math.max(grace.untilMs, cluster.nowMs + forMs + STALE_MAX_MS);
+}
+
+/**
+ * Checks from now on. Harm is found at the change or removal that does it, as another enactor may
+ * undo it at once. What is overdue is looked for every second.
+ */
+export function watchRecords(cluster: DnsCluster): ControlPlane {
+  const control = controlPlaneOf(cluster);
+  cluster.onEmit((_node, name, value) => {
+    if (name === 'removed') cluster.after(0, () => expectAddresses(cluster, control));
+    if (name !== 'changed') return;
+    const record = control.recordOf(value.endpoint);
+    if (record.plan < record.previousPlan)
+      cluster.after(0, () => expectFresh(cluster, control, record));
+  });
+  const check = () => {
+    if (cluster.nowMs >= graceOf(cluster).untilMs) expectCaughtUp(cluster, control);
+    cluster.after(CHECK_EVERY_MS, check);
+  };
+  cluster.after(CHECK_EVERY_MS, check);
+  return control;
+}
+
+function expectCaughtUp(cluster: DnsCluster, control: ControlPlane): void {
+  expectAddresses(cluster, control);
+  const [empty, ...more] = control.emptyRecords;
+  if (empty !== undefined)
+    cluster.fail({
+      kind: 'liveness',
+      ruleId: 'not-mended',
+      rule: `An endpoint without addresses has some again within ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The contract)`,
+      evidence: `${formatRoundedSeconds(cluster.nowMs - control.deletedAtMs)} after plan ${empty.plan} was deleted, ${more.length + 1} endpoints still have it, ${empty.endpoint} among them; ${control.inconsistentRefusals} changes were refused`,
+      lookAt: 'what does an enactor do when its change is refused as inconsistent?',
+    });
+  expectFresh(cluster, control, control.stalestRecord);
+  if (control.planCount <= PLANS_MAX) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'plans-kept',
+    rule: `At most ${PLANS_MAX} plans are kept (handout, The contract)`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} there are ${control.planCount} plans`,
+    lookAt: 'who removes the plans that nobody needs?',
+  });
+}
+
+function expectFresh(cluster: DnsCluster, control: ControlPlane, record: OutdatedRecord): void {
+  const { endpoint, plan, previousPlan, by, atMs, forMs } = record;
+  if (forMs <= STALE_MAX_MS) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'stale-record',
+    about: { keys: [endpoint] },
+    rule: `An endpoint is never outdated for longer than ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The contract)`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${endpoint} has plan ${plan}, given by ${by} at ${formatRoundedSeconds(atMs)} in place of ${previousPlan}; the next one was published ${formatRoundedSeconds(forMs)} earlier, the newest is ${control.newestPlan}`,
+    lookAt:
+      plan < previousPlan
+        ? ROLLBACK_QUESTION
+        : 'what keeps the enactors that run from giving it the newest plan?',
+  });
+}
+
+function expectAddresses(cluster: DnsCluster, control: ControlPlane): void {
+  const empty = control.emptyRecords.find(({ plan }) => control.removedBy(plan) !== 'console');
+  if (empty === undefined) return;
+  const { endpoint, plan, previousPlan, by, atMs, newest } = empty;
+  cluster.fail({
+    kind: 'safety',
+    ruleId: 'empty-record',
+    about: { keys: [endpoint] },
+    rule: 'An endpoint always has addresses (handout, The contract)',
+    evidence: `${endpoint} was given plan ${plan} by ${by} at ${formatRoundedSeconds(atMs)}, when ${newest} was the newest; at ${formatRoundedSeconds(cluster.nowMs)} that plan is gone, removed by ${control.removedBy(plan)}`,
+    lookAt:
+      plan < previousPlan
+        ? ROLLBACK_QUESTION
+        : 'how does clean-up know that no endpoint has a plan?',
+  });
+}

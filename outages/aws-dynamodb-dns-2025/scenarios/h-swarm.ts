@@ -1,0 +1,118 @@
+/** The swarm: stalls, crashes, lost and late calls and deleted plans, at any call and together. */
+import type { Hunt, WireMessage } from 'faultlab';
+import { episodes } from '../../../labs/kit/episodes.ts';
+import { controlPlaneOf, PLANNER } from '../checks/control-plane.ts';
+import { ENVELOPE, type Episode } from '../checks/envelope.ts';
+import { allowCatchingUp, STALE_MAX_MS, watchRecords } from '../checks/records.ts';
+import type { DnsCluster, DnsRaceContract } from '../checks/types.ts';
+
+/** A fault waits this long for its call, as a repair need not make calls of every kind. */
+const AWAIT_CALL_MS = 8000;
+/** A fault is left out while an endpoint is this far behind: a lease must have time to pass on. */
+const BEHIND_MS = 12_000;
+/** A run goes on for this long, so that the last stalls that can do harm end within it. */
+const LAST_MS = 60_000;
+
+const REFUSALS: readonly unknown[] = ['inconsistent', 'changed', 'fenced', 'no-such-plan'];
+
+export const anyFaults = episodes<DnsRaceContract, Episode>({
+  envelope: ENVELOPE,
+  counts: [6, 12, 24],
+  begin(cluster) {
+    watchRecords(cluster);
+    cluster.run(10_000);
+  },
+  play(cluster, episode) {
+    if (controlPlaneOf(cluster).stalestRecord.forMs <= BEHIND_MS) inject(cluster, episode);
+    cluster.run(1000 * episode.thenS);
+  },
+  end: (cluster) => cluster.run(LAST_MS),
+});
+
+export const hunts: readonly Hunt<DnsRaceContract>[] = [
+  {
+    id: 'H1',
+    title: 'under all faults of the contract, endpoints have addresses and a recent plan',
+    needs: ['F'],
+    lookAt: 'which of the faults in the story does your code not expect?',
+    ...anyFaults,
+  },
+];
+
+function inject(cluster: DnsCluster, episode: Episode): void {
+  const control = controlPlaneOf(cluster);
+  const forMs = 1000 * episode.forS;
+  // Only a new plan tells every repair that there is work, so a deletion needs the planner.
+  const isJustDeleted = cluster.nowMs - control.deletedAtMs < STALE_MAX_MS;
+  const mayHitPlans = !cluster.isPaused(PLANNER) && !isJustDeleted;
+  switch (episode.fault) {
+    case 'the planner stops':
+      if (mayHitPlans) control.injectFault({ do: 'stop-planner', atMs: cluster.nowMs, forMs });
+      return;
+    case 'somebody deletes a plan in use':
+      if (!mayHitPlans) return;
+      control.deletePlanInUse();
+      allowCatchingUp(cluster);
+      return;
+    case 'a change arrives much later':
+      atCall(cluster, { ...episode, at: 'change' }, 'request', ({ from }) => {
+        cluster.markChart(`a change of ${from} will arrive ${episode.forS} s late`);
+        return forMs;
+      });
+      return;
+    case 'a call gets no answer':
+      atCall(cluster, episode, cluster.draw.pick(['request', 'reply'] as const), (message) => {
+        cluster.markChart(`a ${message.kind} of ${message.method} to ${message.to} is lost`);
+        return 'drop';
+      });
+      return;
+    case 'its enactor also stalls':
+      atCall(cluster, episode, 'request', ({ from, method }) => {
+        cluster.markChart(`a request of ${method} from ${from} is lost`);
+        cluster.after(0, () => stopEnactor(cluster, from, episode));
+        return 'drop';
+      });
+      return;
+    default:
+      atCall(cluster, episode, 'reply', ({ to }) => {
+        cluster.after(0, () => stopEnactor(cluster, to, episode));
+        return undefined;
+      });
+  }
+}
+
+/** Runs until the call that the episode names, whose fate `hit` decides. */
+function atCall(
+  cluster: DnsCluster,
+  { at, nth }: Episode,
+  kind: WireMessage['kind'],
+  hit: (message: WireMessage) => 'drop' | number | undefined,
+): void {
+  const matches = ({ method, body }: WireMessage) => {
+    if (at === 'refusal') return REFUSALS.includes(body);
+    return at === 'any' ? method !== 'publish' : method === at;
+  };
+  let remaining = nth;
+  cluster.filter((message) => {
+    if (message.kind !== kind || !matches(message) || --remaining !== 0) return undefined;
+    allowCatchingUp(cluster);
+    return hit(message);
+  });
+  cluster.runUntil(() => remaining <= 0, AWAIT_CALL_MS);
+  cluster.filter(undefined);
+  cluster.run(1);
+}
+
+/** Stalls or kills an enactor, unless it is the last that runs. */
+function stopEnactor(cluster: DnsCluster, enactor: string, { fault, forS }: Episode): void {
+  const control = controlPlaneOf(cluster);
+  const running = control.enactors.filter((each) => cluster.isUp(each) && !cluster.isPaused(each));
+  if (running.length < 2 || !running.includes(enactor)) return;
+  if (fault !== 'an enactor is killed') {
+    control.stall(enactor, 1000 * forS);
+    return;
+  }
+  cluster.markChart(`${enactor} is killed, and off for ${forS} s`);
+  cluster.crash(enactor);
+  cluster.after(1000 * forS, () => cluster.restart(enactor));
+}
