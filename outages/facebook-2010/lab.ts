@@ -1,7 +1,10 @@
 /** Facebook, 23 September 2010, in miniature: a cache that is kept empty by those who repair it. */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
+import { seedsFor } from '../../labs/kit/cases.ts';
+import { CLAUSES } from './checks/clauses.ts';
+import { ENVELOPE, MORE_SERVERS, SLOW_DATABASE, USUAL } from './checks/envelope.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, VARIED_SEEDS } from './checks/seeds.ts';
 import { makeKeys } from './checks/site.ts';
 import type { CacheRepairContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -13,10 +16,16 @@ import {
   survivesInvalidValue,
   survivesLongFault,
 } from './scenarios/f-fix.ts';
+import {
+  CORRECTIONS,
+  DOUBLE_FAULTS,
+  survivesSeries,
+  valuesAreIndependent,
+} from './scenarios/f-series.ts';
+import { hunts } from './scenarios/h-episodes.ts';
 import { capacityAloneFails, recoversWithoutVisitors, staysDown } from './scenarios/r-reproduce.ts';
 
-const SITE = { w: 100, m: 1, d: 1 };
-const DOUBLE_SIZE = { w: 200, m: 1, d: 1 };
+const SITE = USUAL.nodes;
 
 export default defineOutage<CacheRepairContract>({
   slug: 'facebook-2010',
@@ -39,6 +48,9 @@ export default defineOutage<CacheRepairContract>({
   },
   peers: { w: ['m', 'd'], m: [], d: [], o: [] },
   outputFormatters,
+  clauses: CLAUSES,
+  envelope: ENVELOPE,
+  hunts,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -74,48 +86,54 @@ export default defineOutage<CacheRepairContract>({
     {
       id: 'F1',
       title: 'an invalid value comes and goes, and no visitor notices',
-      points: 8,
+      points: 6,
       nodes: SITE,
+      seeds: VARIED_SEEDS,
       lookAt: 'what does a web server know while neither cache nor database has a valid value?',
       run: survivesInvalidValue(),
     },
     {
       id: 'F2',
       title: 'an invalid value that is corrected only in the database is replaced everywhere',
-      points: 7,
+      points: 6,
       nodes: SITE,
+      seeds: VARIED_SEEDS,
       lookAt: 'how does the new value get from the database into the cache?',
       run: survivesInvalidValue({ inCache: false }),
     },
     {
       id: 'F3',
       title: 'twenty invalid values at once, and no visitor notices',
-      points: 6,
+      points: 5,
       nodes: SITE,
+      seeds: VARIED_SEEDS,
       lookAt: 'what does your repair limit for each key, and what for all of them?',
       run: survivesInvalidValue({ settings: { keys: makeKeys(20) }, inCache: false }),
     },
     {
       id: 'F4',
       title: 'an invalid value in a site with twice the web servers',
-      points: 5,
-      nodes: DOUBLE_SIZE,
+      points: 4,
+      nodes: MORE_SERVERS.nodes,
+      seeds: VARIED_SEEDS,
       lookAt: 'what in your repair grows with the number of web servers?',
       run: survivesInvalidValue({ inCache: false }),
     },
     {
       id: 'F5',
       title: 'an invalid value in a site whose database is half as fast',
-      points: 5,
+      points: 4,
       nodes: SITE,
+      seeds: VARIED_SEEDS,
       lookAt: 'how long does a query take, and who asks again meanwhile?',
-      run: survivesInvalidValue({ settings: { queryMs: 800 }, inCache: false }),
+      run: survivesInvalidValue({ settings: SLOW_DATABASE.settings, inCache: false }),
     },
     {
       id: 'F6',
       title: 'web servers that go down during a repair do not stop it',
-      points: 5,
+      points: 4,
       nodes: SITE,
+      seeds: VARIED_SEEDS,
       lookAt: 'who repairs when the one who was about to is gone?',
       run: survivesCrashes,
     },
@@ -124,14 +142,16 @@ export default defineOutage<CacheRepairContract>({
       title: 'a damaged cache and an empty one are filled again; then the invalid value',
       points: 5,
       nodes: SITE,
+      seeds: VARIED_SEEDS,
       lookAt: 'what was the repair for?',
       run: refillsCache,
     },
     {
       id: 'F8',
       title: 'in normal operation changes are followed with few queries; then the invalid value',
-      points: 5,
+      points: 4,
       nodes: SITE,
+      seeds: VARIED_SEEDS,
       lookAt: 'what does your repair do when nothing is wrong?',
       run: normalOperation,
     },
@@ -144,6 +164,33 @@ export default defineOutage<CacheRepairContract>({
       seeds: SCRIPTED_SEEDS,
       lookAt: 'what does your repair conclude from an error, or from the time that has passed?',
       run: survivesLongFault,
+    },
+    {
+      id: 'F10',
+      title: 'every correction is followed, even one that comes just after a query',
+      points: 3,
+      nodes: SITE,
+      seeds: seedsFor(CORRECTIONS),
+      lookAt: 'how long can it take at worst from one query to the next, and then to every page?',
+      run: survivesSeries(CORRECTIONS),
+    },
+    {
+      id: 'F11',
+      title: 'pages are made and the cache is filled when two things go wrong at once',
+      points: 3,
+      nodes: SITE,
+      seeds: seedsFor(DOUBLE_FAULTS),
+      lookAt: 'what does your repair rely on that may be gone, too?',
+      run: survivesSeries(DOUBLE_FAULTS),
+    },
+    {
+      id: 'F12',
+      title: 'a value that stays invalid does not hold up the others',
+      points: 2,
+      nodes: SITE,
+      seeds: SCRIPTED_SEEDS,
+      lookAt: 'what does your repair keep once for all keys?',
+      run: valuesAreIndependent,
     },
   ],
 });

@@ -319,4 +319,77 @@ export default defineMutants([
     find: REMEMBER_VALUE,
     replace: `{\nif (!this.#lastValid.has(key)) ${REMEMBER_VALUE}\nreturn cached;\n}`,
   }),
+  mutate('claims-for-forty-seconds', {
+    bug: 'A claim lasts 40 s, so a correction that comes just after a query is found too late.',
+    killedBy: 'F10',
+    find: CLAIM_MS,
+    replace: 'const CLAIM_MS = 40_000;',
+  }),
+  mutate('zero-is-valid', {
+    bug: 'A check of its own refuses only negative limits from the cache.',
+    killedBy: 'F10',
+    find: 'isValid(cached)',
+    replace: 'cached.limit >= 0',
+  }),
+  mutate('trusts-a-damaged-version', {
+    bug: 'The answer of the database is dropped if the cache has a higher version, valid or not.',
+    killedBy: 'F10',
+    find: VALIDATE,
+    replace: `${VALIDATE}\nif (value.version < ((await this.#cache.get(key))?.version ?? 0)) return;`,
+  }),
+  {
+    name: 'poll-outlives-the-repair',
+    bug: 'A web server that has repaired a key goes on asking for it every five seconds.',
+    killedBy: 'F10',
+    edit: [
+      edit(
+        FIELD_DECLARATION,
+        `${FIELD_DECLARATION}\n#poll: ReturnType<typeof setInterval> | undefined;`,
+      ),
+      edit(
+        FILL_CACHE,
+        `${FILL_CACHE}\nthis.#poll ??= setInterval(() => this.#store.query(key, WAIT_MS).catch(() => {}), 5000);`,
+      ),
+    ],
+  },
+  mutate('writes-only-news', {
+    bug: 'The answer of the database goes into the cache only if the web server did not know it yet.',
+    killedBy: 'F11',
+    find: VALIDATE,
+    replace: 'if (!isValid(value) || value.version === this.#lastValid.get(key)?.version) return;',
+  }),
+  mutate('page-waits-for-the-holder', {
+    bug: 'Without the claim, a page looks into the cache twelve more times, however long each takes.',
+    killedBy: 'F11',
+    find: CLAIM_AND_REPAIR,
+    replace: `${CLAIM_AND_REPAIR}\nelse for (let i = 0; i < 12 && (await this.#cache.get(key)) === undefined; i++);`,
+  }),
+  {
+    name: 'breaker-for-two-minutes',
+    bug: 'After a query without an answer, nobody asks the database for two minutes.',
+    killedBy: 'F11',
+    edit: [
+      edit(
+        ON_ERROR,
+        "await this.#cache.set('breaker', { version: Date.now() + 120_000, limit: 1 });",
+      ),
+      edit(
+        QUERY_DATABASE,
+        `if (Date.now() < ((await this.#cache.get('breaker'))?.version ?? 0)) return;\n${QUERY_DATABASE}`,
+      ),
+    ],
+  },
+  {
+    name: 'one-repair-at-a-time',
+    bug: 'Of the keys that it has found invalid, a web server repairs only the first by name.',
+    killedBy: 'F12',
+    edit: [
+      edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\nreadonly #broken = new Set<string>();`),
+      edit(
+        READ_CACHE,
+        `${READ_CACHE}\nif (cached !== undefined && isValid(cached)) this.#broken.delete(key);\nelse this.#broken.add(key);`,
+      ),
+      edit('else if (await', 'else if ([...this.#broken].sort()[0] === key && await'),
+    ],
+  },
 ]);

@@ -56,6 +56,24 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'strict',
+    what: 'The reference, but it throws when the site breaks a promise of the contract.',
+    edit: [
+      edit(
+        'const cached = await this.#cache.get(key);',
+        `const askedAtMs = performance.now();
+        const cached = await this.#cache.get(key);
+        if (performance.now() > askedAtMs + 501) throw new Error('the cache took over 500 ms');
+        if (cached !== undefined && !isValid(cached) && cached.limit >= 1) throw new Error('an invalid value is not below 1');`,
+      ),
+      edit(
+        'if (!isValid(value)) return;',
+        `if (value.version < (this.#lastValid.get(key)?.version ?? 0)) throw new Error('the database went back');
+        if (!isValid(value)) return;`,
+      ),
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: pages from memory, and a loop that follows the cache.',
     edit: fromIndependent('config.ts'),

@@ -139,6 +139,23 @@ export class Site {
     return this.#badPage;
   }
 
+  /** Whether no query waits for a CPU of the database. */
+  get isDatabaseKeepingUp(): boolean {
+    return !this.#cluster.isPaused(DATABASE) && this.#cluster.cpu(DATABASE).waiting === 0;
+  }
+
+  /** A key for which the cache has no valid value. */
+  get unfilledKey(): string | undefined {
+    return this.#settings.keys.find((key) => {
+      const entry = this.#cached.get(key);
+      return entry === undefined || !isValid(entry.value);
+    });
+  }
+
+  get crashedServers(): readonly string[] {
+    return this.servers.filter((server) => !this.#cluster.isUp(server));
+  }
+
   newestPublication(key: string): Publication {
     return this.#published.get(key)?.at(-1) as Publication;
   }
@@ -173,21 +190,21 @@ export class Site {
     }
   }
 
-  /** Publishes an invalid value for every key, in the database and in the cache. */
-  publishInvalid(): void {
-    this.#cluster.markChart('a value that is not valid is published');
-    for (const key of this.#settings.keys) {
-      const value = { version: ++this.#version, limit: INVALID_LIMIT };
+  /** Publishes an invalid value in the database and in the cache, by default for every key. */
+  publishInvalid({ keys = this.#settings.keys, limit = INVALID_LIMIT } = {}): void {
+    this.#cluster.markChart(`a value that is not valid is published${this.#describeKeys(keys)}`);
+    for (const key of keys) {
+      const value = { version: ++this.#version, limit };
       this.#cluster.invoke(DATABASE, 'publish', key, value);
       this.#cluster.after(CACHE_PUSH_DELAY_MS, () => this.#putInCache(key, value, 'console'));
     }
   }
 
-  /** Publishes a new, valid value for every key: in the database and, by default, in the cache. */
-  publishValid({ inCache = true }: { inCache?: boolean } = {}): void {
+  /** Publishes a new, valid value in the database: by default for every key, and in the cache too. */
+  publishValid({ keys = this.#settings.keys, inCache = true } = {}): void {
     const where = inCache ? 'everywhere' : 'in the database, and not in the cache';
-    this.#cluster.markChart(`a valid value is published ${where}`);
-    for (const key of this.#settings.keys) {
+    this.#cluster.markChart(`a valid value is published${this.#describeKeys(keys)} ${where}`);
+    for (const key of keys) {
       this.#writeToDatabase(key, ++this.#version);
       const { value } = this.newestPublication(key);
       if (inCache)
@@ -196,15 +213,17 @@ export class Site {
   }
 
   /** Corrupts every value in the cache. */
-  damageCache(): void {
+  damageCache({ version = 0 } = {}): void {
     this.#cluster.markChart('what the cache has is damaged');
     for (const key of this.#settings.keys)
-      this.#putInCache(key, { version: 0, limit: INVALID_LIMIT }, 'chance');
+      this.#putInCache(key, { version, limit: INVALID_LIMIT }, 'chance');
   }
 
   /** Stops the cache. It comes back empty. */
   stopCache(forMs: number): void {
-    this.#cluster.markChart(`the cache is off for ${forMs / 1000} s`);
+    this.#cluster.markChart(
+      forMs === 0 ? 'the cache restarts' : `the cache is off for ${forMs / 1000} s`,
+    );
     this.#cluster.crash(CACHE);
     this.#cached.clear();
     this.#cluster.after(forMs, () => {
@@ -229,10 +248,15 @@ export class Site {
     });
   }
 
-  /** Restarts a web server that has crashed. */
+  /** Restarts a web server, which loses its memory. */
   restart(server: string): void {
+    this.#cluster.crash(server);
     this.#cluster.restart(server);
     this.#cluster.invoke(server, 'begin', this.#settings);
+  }
+
+  #describeKeys(keys: readonly string[]): string {
+    return keys.length < this.#settings.keys.length ? ` for ${keys.join(', ')}` : '';
   }
 
   #writeToDatabase(key: string, version: number): void {

@@ -4,12 +4,12 @@
  */
 import { RpcError, sleep } from 'faultlab/node';
 import { Config } from '../config.ts';
-import type { Cache, Settings, Store, Value, WebContext } from '../contract.ts';
+import type { Settings, Value, WebContext } from '../contract.ts';
 
 const CACHE = { timeoutMs: 500 };
 const PAGE_MS = 5000;
 
-export class WebServer implements Cache, Store {
+export class WebServer {
   readonly #node: WebContext;
   readonly #cache: string;
   readonly #store: string;
@@ -21,7 +21,15 @@ export class WebServer implements Cache, Store {
   constructor(node: WebContext) {
     this.#node = node;
     [this.#cache, this.#store] = node.peers as [string, string];
-    this.#config = new Config(this, this);
+    this.#config = new Config(
+      {
+        get: (key) => this.#get(key),
+        set: (key, value) => this.#set(key, value),
+        remove: (key) => this.#remove(key),
+        claim: (name, forMs) => this.#claim(name, forMs),
+      },
+      { query: (key, waitMs) => this.#query(key, waitMs) },
+    );
   }
 
   /** Called by the grader: the run begins. */
@@ -37,25 +45,25 @@ export class WebServer implements Cache, Store {
     this.#times = times;
   }
 
-  async get(key: string): Promise<Value | undefined> {
+  async #get(key: string): Promise<Value | undefined> {
     const value = await this.#ask(this.#node.call(this.#cache, 'get', { key }, CACHE));
     return value ?? undefined;
   }
 
-  async set(key: string, value: Value): Promise<void> {
+  async #set(key: string, value: Value): Promise<void> {
     await this.#ask(this.#node.call(this.#cache, 'set', { key, value }, CACHE));
   }
 
-  async remove(key: string): Promise<void> {
+  async #remove(key: string): Promise<void> {
     await this.#ask(this.#node.call(this.#cache, 'remove', { key }, CACHE));
   }
 
-  async claim(name: string, forMs: number): Promise<boolean> {
+  async #claim(name: string, forMs: number): Promise<boolean> {
     const isMine = await this.#ask(this.#node.call(this.#cache, 'claim', { name, forMs }, CACHE));
     return isMine ?? false;
   }
 
-  async query(key: string, waitMs: number): Promise<Value> {
+  async #query(key: string, waitMs: number): Promise<Value> {
     const askedAtMs = performance.now();
     const value = await this.#node.call(this.#store, 'query', { key }, { timeoutMs: waitMs });
     this.#node.emit('answered', { key, tookMs: Math.round(performance.now() - askedAtMs) });

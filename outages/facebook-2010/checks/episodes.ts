@@ -1,0 +1,161 @@
+/**
+ * An episode is one trouble with a value, from a healthy site to a healthy site, with at most one
+ * other fault meanwhile. Episodes do not overlap, as no repair could keep the contract then: a
+ * value that nobody has had time to read is outdated as soon as the database stops.
+ */
+import type { Cluster } from 'faultlab';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { lastRepairCalls } from '../feedback/evidence.ts';
+import { WINDOW_MS, watchedSite } from './pages.ts';
+import { FRESH_WITHIN_MS, type Site } from './site.ts';
+import type { CacheRepairContract } from './types.ts';
+
+/** A value that is corrected in the database only comes this long after any other fault. */
+export const GRACE_MS = 15_000;
+export const FILLED_WITHIN_MS = 60_000;
+/** Every web server has made a page by then, with each of which it reads the value. */
+const SETTLE_MS = 5000;
+/** A database whose load keeps to the contract works off a full queue within this time. */
+const DRAIN_MAX_MS = 200_000;
+const NORMAL_QUERIES_PER_S = 0.5;
+const CRASHES_MAX = 4;
+/** These differ from those of the other scenarios: a limit that is falsy, a version that is junk. */
+const INVALID_LIMIT = 0;
+const DAMAGED_VERSION = 2 ** 30;
+
+type SiteCluster = Cluster<CacheRepairContract>;
+
+interface Trouble {
+  begin(cluster: SiteCluster, site: Site): void;
+  end?(cluster: SiteCluster, site: Site): void;
+}
+
+const TROUBLES = {
+  'an invalid value': {
+    begin: (_, site) => site.publishInvalid({ limit: INVALID_LIMIT }),
+    end: (cluster, site) => publishAndWait(cluster, site, { inCache: true }),
+  },
+  'one that is corrected in the database only': {
+    begin: (_, site) => site.publishInvalid({ limit: INVALID_LIMIT }),
+    end(cluster, site) {
+      cluster.runUntil(() => site.isDatabaseKeepingUp, DRAIN_MAX_MS);
+      cluster.run(GRACE_MS);
+      // The correction is noticed latest if it comes just after somebody has looked.
+      const { answers } = site;
+      cluster.runUntil(() => site.answers > answers, FRESH_WITHIN_MS);
+      publishAndWait(cluster, site, { inCache: false });
+    },
+  },
+  'a damaged cache': { begin: (_, site) => site.damageCache({ version: DAMAGED_VERSION }) },
+  'an empty cache': { begin: (_, site) => site.stopCache(0) },
+  'a new value': { begin: (cluster, site) => publishAndWait(cluster, site, { inCache: true }) },
+  'one that a damaged cache misses': {
+    begin(cluster, site) {
+      site.damageCache({ version: DAMAGED_VERSION });
+      publishAndWait(cluster, site, { inCache: false });
+    },
+  },
+} satisfies Record<string, Trouble>;
+
+/** Each begins a fault that ends by itself. */
+const FAULTS = {
+  nothing: () => {},
+  'the cache stops': (_, site, forMs) => site.stopCache(forMs),
+  'the database stops': ({ nowMs }, site, forMs) =>
+    site.injectFault({ do: 'stop-database', atMs: nowMs, forMs }),
+  'four times the pages': ({ nowMs }, site, forMs) =>
+    site.injectFault({ do: 'more-pages', times: 4, atMs: nowMs, forMs }),
+  'up to four web servers crash as they query': (cluster, _, forMs) =>
+    crashRepairers(cluster, forMs),
+} satisfies Record<string, (cluster: SiteCluster, site: Site, forMs: number) => void>;
+
+export type Episode = {
+  readonly trouble: keyof typeof TROUBLES;
+  readonly meanwhile: keyof typeof FAULTS;
+  readonly seconds: number;
+};
+
+export function runEpisode(cluster: SiteCluster, { trouble, meanwhile, seconds }: Episode): void {
+  const site = watchedSite(cluster);
+  const { begin, end }: Trouble = TROUBLES[trouble];
+  begin(cluster, site);
+  // A cache that has just been emptied is back by then.
+  cluster.run(1);
+  FAULTS[meanwhile](cluster, site, 1000 * seconds);
+  cluster.run(1000 * seconds);
+  end?.(cluster, site);
+  expectFilled(cluster);
+  restartServers(cluster, site.crashedServers);
+}
+
+/** Waits until a page with the older value would be a violation. */
+function publishAndWait(cluster: SiteCluster, site: Site, where: { inCache: boolean }): void {
+  site.publishValid(where);
+  cluster.run(FRESH_WITHIN_MS + SETTLE_MS);
+}
+
+/** Crashes the first web servers that send a query in the next `forMs`. */
+export function crashRepairers(cluster: SiteCluster, forMs: number): void {
+  const untilMs = cluster.nowMs + forMs;
+  const lost = new Set<string>();
+  cluster.filter(({ kind, method, from }) => {
+    const isRepair = kind === 'request' && method === 'query';
+    if (!isRepair || lost.size >= CRASHES_MAX || lost.has(from) || cluster.nowMs > untilMs)
+      return undefined;
+    lost.add(from);
+    cluster.after(1, () => {
+      cluster.markChart(`${from} goes down while it waits for the database`);
+      cluster.crash(from);
+    });
+    return undefined;
+  });
+}
+
+/** A web server that starts remembers nothing, so the cache must have a valid value now. */
+export function restartServers(cluster: SiteCluster, servers: readonly string[]): void {
+  const site = watchedSite(cluster);
+  if (servers.length > 0) cluster.markChart(`${servers.length} web servers start again`);
+  for (const server of servers) site.restart(server);
+  cluster.run(SETTLE_MS);
+}
+
+/** Checks the purpose of the repair. The database must be running, and have valid values. */
+export function expectFilled(cluster: SiteCluster): void {
+  const site = watchedSite(cluster);
+  cluster.runUntil(() => site.isDatabaseKeepingUp, DRAIN_MAX_MS);
+  const fromMs = cluster.nowMs;
+  while (site.unfilledKey !== undefined && cluster.nowMs < fromMs + FILLED_WITHIN_MS)
+    cluster.run(1000);
+  if (site.unfilledKey === undefined) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'cache-not-filled',
+    rule: `A cache that is wrong or empty is filled within ${formatRoundedSeconds(FILLED_WITHIN_MS)} (handout, The contract)`,
+    evidence: `the cache has no valid value for ${site.unfilledKey}, though the database could have given one since ${formatRoundedSeconds(fromMs)} or earlier`,
+    lookAt: 'does anybody ask the database, and if so, what keeps it from writing the answer?',
+    picture: lastRepairCalls(cluster),
+  });
+}
+
+/** Checks the queries of `live`, which lets time pass without a fault. */
+export function expectFewQueries(cluster: SiteCluster, live: () => void): void {
+  const site = watchedSite(cluster);
+  const [fromMs, { queries }] = [cluster.nowMs, site];
+  live();
+  const perS = (1000 * (site.queries - queries)) / (cluster.nowMs - fromMs);
+  if (perS <= NORMAL_QUERIES_PER_S) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'calm-cost',
+    rule: `In normal operation there are at most ${NORMAL_QUERIES_PER_S} queries a second (handout, The contract)`,
+    evidence: `${perS.toFixed(2)} queries a second since ${formatRoundedSeconds(fromMs)}, with nothing to repair`,
+    lookAt: 'who asks the database although the cache has a valid value?',
+    picture: lastRepairCalls(cluster),
+  });
+}
+
+/** Ends a run of episodes: what they have set off must stop. */
+export function expectNormalAgain(cluster: SiteCluster): void {
+  cluster.run(FRESH_WITHIN_MS);
+  expectFewQueries(cluster, () => cluster.run(4 * WINDOW_MS));
+}

@@ -1,0 +1,117 @@
+/**
+ * The rules of part F about pages and the load of the database. They are watched for the whole
+ * run, so that they hold whatever a scenario does to the site.
+ */
+import type { Cluster } from 'faultlab';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import { isValid, type Settings } from '../contract.ts';
+import { askWhyOutdated, lastRepairCalls } from '../feedback/evidence.ts';
+import { FRESH_WITHIN_MS, Site } from './site.ts';
+import type { CacheRepairContract } from './types.ts';
+
+/** The limits hold for every window of this length that begins at a whole second. */
+export const WINDOW_MS = 10_000;
+const SAMPLE_MS = 1000;
+const SAMPLES_PER_WINDOW = WINDOW_MS / SAMPLE_MS;
+const HEALTHY_SHARE = 0.99;
+const LOAD_MAX = 0.8;
+
+type SiteCluster = Cluster<CacheRepairContract>;
+
+/** What had happened by `atMs`, or in the window that ends then. */
+interface Counts extends Pick<Site, 'pages' | 'pagesMade' | 'queries'> {
+  readonly atMs: number;
+}
+
+/** The site of this run. The first call sets it up, and begins to watch it. */
+export function watchedSite(cluster: SiteCluster, settings: Partial<Settings> = {}): Site {
+  return cluster.state('site', () => {
+    const site = new Site(cluster, settings);
+    watch(cluster, site);
+    return site;
+  });
+}
+
+/** Judges only every ten seconds, and the latest window first, so that a failure has unfolded. */
+function watch(cluster: SiteCluster, site: Site): void {
+  const samples: Counts[] = [];
+  const sample = () => {
+    const { pages, pagesMade, queries } = site;
+    samples.push({ atMs: cluster.nowMs, pages, pagesMade, queries });
+    if ((samples.length - 1) % SAMPLES_PER_WINDOW === 0) {
+      expectFresh(cluster, site);
+      for (const window of windowsOf(samples.slice(-2 * SAMPLES_PER_WINDOW)).reverse()) {
+        expectPagesMade(cluster, site, window);
+        expectBearableLoad(cluster, site, window);
+      }
+    }
+    cluster.after(SAMPLE_MS, sample);
+  };
+  sample();
+}
+
+function windowsOf(samples: readonly Counts[]): Counts[] {
+  return samples.flatMap((start, i) => {
+    const end = samples[i + SAMPLES_PER_WINDOW];
+    if (end === undefined) return [];
+    return {
+      atMs: end.atMs,
+      pages: end.pages - start.pages,
+      pagesMade: end.pagesMade - start.pagesMade,
+      queries: end.queries - start.queries,
+    };
+  });
+}
+
+const describeWindow = ({ atMs }: Counts) => `in the 10 s before ${formatRoundedSeconds(atMs)}`;
+const queriesPerS = ({ queries }: Counts) => (1000 * queries) / WINDOW_MS;
+
+function expectPagesMade(cluster: SiteCluster, site: Site, window: Counts): void {
+  const share = window.pagesMade / Math.max(1, window.pages);
+  if (share >= HEALTHY_SHARE) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'pages-missing',
+    rule: `${percent(HEALTHY_SHARE)} of the pages can be made at all times (handout, The contract)`,
+    evidence: `${describeWindow(window)}, ${percent(share)} of ${window.pages} pages were made; the database got ${queriesPerS(window).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
+    lookAt:
+      'what could a web server make the page with while there is no valid value to be had, and what does the page wait for?',
+    picture: lastRepairCalls(cluster),
+  });
+}
+
+function expectBearableLoad(cluster: SiteCluster, site: Site, window: Counts): void {
+  if (queriesPerS(window) <= LOAD_MAX * site.capacityPerS) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'database-load',
+    rule: `The database gets at most ${percent(LOAD_MAX)} of the queries that it can do (handout, The contract)`,
+    evidence: `${describeWindow(window)} it got ${queriesPerS(window).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
+    lookAt: 'how many web servers try to repair the same key, and how often does each of them?',
+    picture: lastRepairCalls(cluster),
+  });
+}
+
+function expectFresh(cluster: SiteCluster, site: Site): void {
+  const bad = site.badPage;
+  if (bad === undefined) return;
+  const { server, key, value, newest, staleForMs } = bad;
+  const isOld = staleForMs > 0;
+  const used = `${server} has made a page with ${key} = ${value.limit} (version ${value.version})`;
+  cluster.fail({
+    kind: 'safety',
+    ruleId: isOld ? 'outdated' : 'invalid-used',
+    rule: isOld
+      ? `A page is not made with a value that was replaced more than ${formatRoundedSeconds(FRESH_WITHIN_MS)} ago (handout, The contract)`
+      : 'A page is only made with a valid value that was published (handout, The contract)',
+    evidence: isOld
+      ? `${used}, which version ${newest.version} had replaced ${formatRoundedSeconds(staleForMs)} earlier`
+      : `${used}; the last valid one is ${newest.limit} (version ${newest.version})`,
+    lookAt: isOld
+      ? askWhyOutdated(bad)
+      : isValid(value)
+        ? 'nobody has published this value for this key: where does it come from?'
+        : 'is each value checked, from the cache and from the database?',
+    picture: lastRepairCalls(cluster),
+  });
+}

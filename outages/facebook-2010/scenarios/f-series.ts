@@ -1,0 +1,96 @@
+/** Part F: troubles that come again, meet another fault, or hit only some of the values. */
+import type { Cluster } from 'faultlab';
+import { caseOf } from '../../../labs/kit/cases.ts';
+import { SLOW_DATABASE, USUAL } from '../checks/envelope.ts';
+import {
+  type Episode,
+  expectFilled,
+  expectNormalAgain,
+  restartServers,
+  runEpisode,
+} from '../checks/episodes.ts';
+import { WINDOW_MS, watchedSite } from '../checks/pages.ts';
+import { FRESH_WITHIN_MS, makeKeys } from '../checks/site.ts';
+import type { CacheRepairContract } from '../checks/types.ts';
+import type { Settings } from '../contract.ts';
+
+interface Series {
+  readonly settings: Partial<Settings>;
+  readonly episodes: readonly Episode[];
+}
+
+const episode = (
+  trouble: Episode['trouble'],
+  seconds: number,
+  meanwhile: Episode['meanwhile'] = 'nothing',
+): Episode => ({ trouble, meanwhile, seconds });
+
+const IN_DATABASE_ONLY = 'one that is corrected in the database only';
+
+/** The last value stays invalid for longer than the usual time to live of ten minutes. */
+export const CORRECTIONS: readonly Series[] = [
+  {
+    ...USUAL,
+    episodes: [
+      episode(IN_DATABASE_ONLY, 1),
+      episode('a new value', 1),
+      episode(IN_DATABASE_ONLY, 60),
+      episode('one that a damaged cache misses', 1),
+      episode(IN_DATABASE_ONLY, 4),
+    ],
+  },
+  { ...SLOW_DATABASE, episodes: [episode('an invalid value', 4), episode(IN_DATABASE_ONLY, 620)] },
+];
+
+export const DOUBLE_FAULTS: readonly Series[] = [
+  {
+    ...USUAL,
+    episodes: [
+      episode('an invalid value', 60, 'the cache stops'),
+      episode(IN_DATABASE_ONLY, 60, 'the database stops'),
+      episode('a damaged cache', 1),
+      episode('an empty cache', 1),
+    ],
+  },
+  {
+    ...SLOW_DATABASE,
+    episodes: [
+      episode('an empty cache', 60, 'the database stops'),
+      episode(IN_DATABASE_ONLY, 20, 'four times the pages'),
+      episode('a damaged cache', 20, 'up to four web servers crash as they query'),
+      episode(IN_DATABASE_ONLY, 4, 'the cache stops'),
+    ],
+  },
+];
+
+/** Consecutive seeds take the series in turn. Each ends with a restart of all web servers. */
+export function survivesSeries(series: readonly Series[]) {
+  return (cluster: Cluster<CacheRepairContract>): void => {
+    const { settings, episodes } = caseOf(cluster, series);
+    const site = watchedSite(cluster, settings);
+    cluster.run(WINDOW_MS);
+    for (const each of episodes) runEpisode(cluster, each);
+    expectNormalAgain(cluster);
+    restartServers(cluster, site.servers);
+    runEpisode(cluster, episode('an invalid value', 4));
+  };
+}
+
+/** A few values stay invalid, while the others are lost, changed or corrected. */
+export function valuesAreIndependent(cluster: Cluster<CacheRepairContract>): void {
+  const keys = makeKeys(20);
+  const [stubborn, corrected, changed] = [keys.slice(0, 3), keys.slice(3, 6), keys.slice(6, 9)];
+  const site = watchedSite(cluster, { keys });
+  cluster.run(WINDOW_MS);
+  site.stopCache(2000);
+  cluster.run(2000);
+  expectFilled(cluster);
+  cluster.run(WINDOW_MS);
+  site.publishInvalid({ keys: stubborn });
+  cluster.run(WINDOW_MS);
+  site.publishInvalid({ keys: corrected });
+  cluster.run(2 * WINDOW_MS);
+  site.publishValid({ keys: corrected, inCache: false });
+  site.publishValid({ keys: changed });
+  cluster.run(FRESH_WITHIN_MS + 2 * WINDOW_MS);
+}

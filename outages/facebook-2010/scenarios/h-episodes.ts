@@ -1,0 +1,39 @@
+/**
+ * The hunt: random episodes in each site of the envelope. They must follow each other, so the plan
+ * is a list of them and does not come from `swarm()`. A run takes too long for `lab test`.
+ */
+import { type Hunt, planned } from 'faultlab';
+import { caseOf } from '../../../labs/kit/cases.ts';
+import { ENVELOPE, SITES } from '../checks/envelope.ts';
+import { expectNormalAgain, runEpisode } from '../checks/episodes.ts';
+import { WINDOW_MS, watchedSite } from '../checks/pages.ts';
+import type { CacheRepairContract } from '../checks/types.ts';
+
+const EPISODES_MAX = 3;
+
+export const hunts: readonly Hunt<CacheRepairContract>[] = [
+  {
+    id: 'H1',
+    title: 'the contract holds in any series of troubles',
+    needs: ['F'],
+    lookAt: 'what does a web server remember from one trouble when the next one comes?',
+    nodes: ENVELOPE.sizes[0],
+    sizes: ENVELOPE.sizes,
+    envelope: ENVELOPE,
+    prepare(cluster) {
+      watchedSite(cluster, caseOf(cluster, SITES).settings);
+      cluster.run(WINDOW_MS);
+    },
+    // An episode lets time pass, and the next step begins when it is over.
+    ...planned({ runEpisode }, (draw) =>
+      Array.from({ length: draw.int(1, EPISODES_MAX) }, () => ({
+        atMs: WINDOW_MS,
+        do: 'runEpisode',
+        trouble: draw.pick(ENVELOPE.inputs.trouble),
+        meanwhile: draw.pick(ENVELOPE.inputs.meanwhile),
+        seconds: draw.pick(ENVELOPE.inputs.seconds),
+      })),
+    ),
+    run: expectNormalAgain,
+  },
+];
