@@ -35,7 +35,7 @@ function runTrigger(cluster: Cluster<RetryStormContract>): { region: Region; ask
   // Servers that have just been confirmed must fail too, which takes a period plus the wait for a
   // reply.
   cluster.run(triggerEndMs(events) + 60_000 - cluster.nowMs);
-  expectDown(cluster, region, 'collapse', 'The trigger takes the region down');
+  expectDown(cluster, region, 'collapse', 'the trigger takes the region down');
   return { region, askedPerS: usualRequestsPerS };
 }
 
@@ -48,7 +48,7 @@ function expectDown(
   const inService = Math.round(region.inServiceShare * region.servers.length);
   cluster.expect(region.inServiceShare <= DOWN_SHARE, {
     ruleId,
-    rule: `${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, The contract)`,
+    rule: `The goal: ${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${inService} of ${region.servers.length} servers are in service`,
     lookAt: LOOK_AT[ruleId],
   });
@@ -67,7 +67,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   const before = { atMs: cluster.nowMs, ...countersOf(region) };
   for (let second = 0; second < 180; second++) {
     cluster.run(1000);
-    const rule = 'With nothing broken any more, the region stays down for three minutes';
+    const rule = 'with nothing broken any more, the region stays down for three minutes';
     expectDown(cluster, region, 'persistence', rule);
   }
   const seconds = (cluster.nowMs - before.atMs) / 1000;
@@ -81,7 +81,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   );
   cluster.expect(region.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'Only the network failed in 2015 (handout, The contract)',
+    rule: 'The goal: only the network failed in 2015 (handout, The contract)',
     evidence: `the region stays down, but ${region.otherCause}`,
     lookAt: 'who asks for its membership after a failure of the network, and when?',
   });
@@ -93,7 +93,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   );
   cluster.expect(amplification >= 10, {
     ruleId: 'amplification',
-    rule: 'Questions are asked at ten times the usual rate or more (handout, The contract)',
+    rule: 'The goal: questions are asked at ten times the usual rate or more (handout, The contract)',
     evidence: `${((now.requests - before.requests) / seconds).toFixed(1)} questions a second, usually ${askedPerS.toFixed(1)}`,
     lookAt: 'how often does one server ask while nobody answers?',
   });
@@ -119,7 +119,7 @@ export function pauseAndCapacityRecover(cluster: Cluster<RetryStormContract>): v
   cluster.run(50_000 + 30_000);
   cluster.expect(region.inServiceShare >= 0.99, {
     ruleId: 'no-way-back',
-    rule: 'A pause in which capacity is added ends the outage, as it did in 2015 (handout, The contract)',
+    rule: 'The goal: a pause in which capacity is added ends the outage, as it did in 2015 (handout, The contract)',
     evidence: `30 s after the pause ${percent(region.inServiceShare)} of the servers are in service`,
     lookAt: 'what is still broken when the questions are let in again?',
   });

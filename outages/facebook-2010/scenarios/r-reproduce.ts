@@ -56,7 +56,7 @@ function runTrigger(cluster: Cluster<CacheRepairContract>): Site {
     site.pagesMade - pagesMade === site.pages - pages,
   );
   cluster.run(triggerEndMs(events) + 30_000 - cluster.nowMs);
-  expectDown(cluster, site, 'collapse', 'Half a minute after the trigger, no page can be made');
+  expectDown(cluster, site, 'collapse', 'half a minute after the trigger, no page can be made');
   return site;
 }
 
@@ -78,7 +78,7 @@ function expectDown(
   const [pages, made] = [site.pages - before.pages, site.pagesMade - before.pagesMade];
   cluster.expect(made <= DOWN_SHARE * pages, {
     ruleId,
-    rule: `${rule}: at most ${percent(DOWN_SHARE)} of them (handout, The contract)`,
+    rule: `The goal: ${rule}: at most ${percent(DOWN_SHARE)} of them (handout, The contract)`,
     evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${made} of ${pages} pages were made`,
     lookAt: LOOK_AT[ruleId],
   });
@@ -89,7 +89,7 @@ export function staysDown(cluster: Cluster<CacheRepairContract>): void {
   const before = countersOf(site);
   const fromMs = cluster.nowMs;
   for (let i = 0; i < 18; i++) {
-    const rule = 'With a valid value published, no page can be made for three minutes';
+    const rule = 'with a valid value published, no page can be made for three minutes';
     expectDown(cluster, site, 'persistence', rule);
   }
   expectFeedbackLoop(cluster, site, before, (cluster.nowMs - fromMs) / 1000);
@@ -115,7 +115,7 @@ function expectFeedbackLoop(
   );
   cluster.expect(site.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'Only a value was wrong in 2010 (handout, The contract)',
+    rule: 'The goal: only a value was wrong in 2010 (handout, The contract)',
     evidence: `the site stays down, but ${site.otherCause}`,
     lookAt: 'what can somebody type that every web server then wants to repair?',
   });
@@ -127,13 +127,13 @@ function expectFeedbackLoop(
   );
   cluster.expect(queriesPerS >= 3 * site.capacityPerS, {
     ruleId: 'few-queries',
-    rule: 'Three times as many queries are sent as the database can do, or more (handout, The contract)',
+    rule: 'The goal: three times as many queries are sent as the database can do, or more (handout, The contract)',
     evidence: `${queriesPerS.toFixed(1)} queries a second, and it can do ${site.capacityPerS}`,
     lookAt: 'what does each page do when it finds nothing in the cache?',
   });
   cluster.expect(after.validValuesRemoved > 0, {
     ruleId: 'nothing-removed',
-    rule: 'A valid value was removed from the cache by a web server (handout, The contract)',
+    rule: 'The goal: a valid value was removed from the cache by a web server (handout, The contract)',
     evidence: 'no valid value was removed',
     lookAt: 'what does a web server conclude from an error of the database?',
   });
@@ -160,7 +160,7 @@ export function recoversWithoutVisitors(cluster: Cluster<CacheRepairContract>): 
   const share = (site.pagesMade - before.pagesMade) / Math.max(1, site.pages - before.pages);
   cluster.expect(share >= HEALTHY_SHARE, {
     ruleId: 'no-way-back',
-    rule: 'Without visitors for a minute, and then with more and more, the site comes back (handout, The contract)',
+    rule: 'The goal: without visitors for a minute, and then with more and more, the site comes back (handout, The contract)',
     evidence: `with all of them back, ${percent(share)} of the pages are made`,
     lookAt: 'what is still broken when visitors are let in again?',
   });
