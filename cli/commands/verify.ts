@@ -41,7 +41,9 @@ export const command = defineCommand({
         '     the earlier verdict; it knows nothing of what you have done since.',
       );
     const record = reported.onServers?.record;
-    const result = record ? { ...reported, onServers: { record: displayPath(record) } } : reported;
+    const result = record
+      ? { ...reported, onServers: { ...reported.onServers, record: displayPath(record) } }
+      : reported;
     const { id, title, points } = scenario;
     const outcome: ScenarioResult = {
       id,

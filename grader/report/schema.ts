@@ -76,9 +76,11 @@ const seedResult = z.strictObject({
   notes: z.array(z.string()).readonly().optional(),
   chart: chart.optional(),
   onServers: z
-    .strictObject({ record: z.string().optional() })
+    .strictObject({ record: z.string().optional(), byHand: z.boolean().optional() })
     .optional()
-    .describe('Of a run on real servers; the folder with its record, when that was kept.'),
+    .describe(
+      'Of a run on real servers; the folder with its record, when that was kept, and whether its scenario can be repaired by hand.',
+    ),
   states: states.optional(),
 });
 

@@ -125,10 +125,10 @@ export function failureLines(
   }
   if (result.states !== undefined) return lines;
   if (firstBad.onServers) {
-    const { record } = firstBad.onServers;
+    const { record, byHand } = firstBad.onServers;
     if (record) detail('Record', [record]);
     const upCommand = [style.command, 'up', lab, result.id, `--seed ${firstBad.seed}`].join(' ');
-    detail('By hand', [style.colours.cyan(upCommand)]);
+    detail(byHand ? 'By hand' : 'Look around', [style.colours.cyan(upCommand)]);
     return lines;
   }
   const options = [`--seed ${firstBad.seed}`, isSmaller ? '--shrunk' : '', style.replayArguments];

@@ -101,9 +101,10 @@ export interface SeedResult {
   readonly chart?: Chart;
   /**
    * Present for a run on real servers, which cannot be replayed. `record` is the folder with all
-   * steps and the servers' logs, if it was kept.
+   * steps and the servers' logs, if it was kept. `byHand` is set if `lab verify` can judge a manual
+   * repair of the scenario.
    */
-  readonly onServers?: { readonly record?: string };
+  readonly onServers?: { readonly record?: string; readonly byHand?: boolean };
   /** For a specification, the number of states explored. It has no seeds and no run to replay. */
   readonly states?: number;
 }

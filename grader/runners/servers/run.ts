@@ -21,7 +21,7 @@ import { storyOf } from './story.ts';
 export interface ScenarioRun {
   readonly system: System;
   readonly backend: Backend;
-  readonly scenario: Pick<AnyServerScenario, 'nodes' | 'cluster' | 'requires' | 'run'>;
+  readonly scenario: Pick<AnyServerScenario, 'nodes' | 'cluster' | 'requires' | 'byHand' | 'run'>;
   readonly seed: number;
   /** Receives the record of every step and the servers' logs, if the run does not pass. */
   readonly recordDir?: string | undefined;
@@ -94,7 +94,11 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
     }
     const outcome = resultOf(seed, error, drill, stopWatchingStalls());
     const shouldSave = outcome.verdict !== 'passed' && recordDir !== undefined;
-    const result = shouldSave ? { ...outcome, onServers: { record: recordDir } } : outcome;
+    const onServers = {
+      ...(shouldSave ? { record: recordDir } : {}),
+      ...(scenario.byHand ? { byHand: true } : {}),
+    };
+    const result = { ...outcome, onServers };
     await close?.();
     // An operator may have frozen a server, whose clients then end only with the cluster.
     await Promise.race([drill?.end(), whenAborted]);
