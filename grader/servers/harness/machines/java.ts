@@ -1,6 +1,7 @@
 /** For systems on the JVM: finds Java and a distribution, and tunes the JVM for a fast start. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
+import { ROOT } from '../../../os/paths.ts';
 import { runUtility } from './exec.ts';
 
 export interface Java {
@@ -60,6 +61,13 @@ export interface Distribution {
   readonly version: string;
   /** Absolute paths, sorted. */
   readonly jars: readonly string[];
+}
+
+/** Adds to an install hint the script that fetches a system's jars. Only a checkout has it. */
+export function withSetupScript(installHint: string, system: string): string {
+  const script = `scripts/setup/${system}-home.sh`;
+  if (!existsSync(join(ROOT, script))) return installHint;
+  return `${installHint}; or let Maven fetch it: sh ${script} DIR`;
 }
 
 /** @throws {Error} that says what is missing and how to get it */

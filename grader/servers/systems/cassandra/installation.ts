@@ -11,13 +11,16 @@ import {
   findJava,
   type Java,
   quickJvmFlags,
+  withSetupScript,
 } from '../../harness/machines/java.ts';
 import type { Address, Machine } from '../../harness/machines/machine.ts';
 import { BASE_PROPERTIES, propertyFlags } from './conf.ts';
 import { loadDriver } from './session.ts';
 
-const INSTALL_HINT =
-  'unpack Cassandra 5.0 from cassandra.apache.org, and export CASSANDRA_HOME=/its/folder';
+const INSTALL_HINT = withSetupScript(
+  'unpack Cassandra 5.0 from cassandra.apache.org, and export CASSANDRA_HOME=/its/folder',
+  'cassandra',
+);
 
 /** The JDK packages whose internals Cassandra accesses. */
 const OPENED_PACKAGES = [

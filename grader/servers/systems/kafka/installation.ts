@@ -10,6 +10,7 @@ import {
   findJava,
   type Java,
   quickJvmFlags,
+  withSetupScript,
 } from '../../harness/machines/java.ts';
 import { loadLibrary } from './channel.ts';
 
@@ -25,8 +26,10 @@ export async function findKafka(): Promise<Kafka> {
     mainJar: /^kafka_[\d.]+-([\d.]+)\.jar$/,
     // Since 4.1 a new cluster tracks eligible leader replicas, which changes who may be elected.
     versionMin: '4.1',
-    installHint:
-      'unpack the binary download of kafka.apache.org, and export KAFKA_HOME=/that/folder; it needs Java 17',
+    installHint: withSetupScript(
+      'install Java 17, unpack the binary download of kafka.apache.org, and export KAFKA_HOME=/that/folder',
+      'kafka',
+    ),
   });
   const java = await findJava({ majorMin: 17 });
   await loadLibrary();
