@@ -77,6 +77,15 @@ export function allowOnly(drill: EtcdDrill, allowed: readonly string[], inner?: 
   });
 }
 
+/** An error that the scenario gives in place of a member's answer. */
+export function errorOf(node: string, code: EtcdError['code']): EtcdError {
+  const reasons: Partial<Record<typeof code, string>> = {
+    unreachable: 'connection refused',
+    'no-space': 'database space exceeded',
+  };
+  return new EtcdError({ code, message: `${node}: ${reasons[code] ?? 'request timed out'}` });
+}
+
 /** An intercepted request of the submission, which waits until `pass` or `lose` is called. */
 export interface HeldRequest {
   readonly op: string;
@@ -87,7 +96,7 @@ export interface HeldRequest {
   /** Delivers the request and holds back the answer. */
   deliver(): Promise<void>;
   /** Gives the submission an error instead of an answer. */
-  lose(code: 'no-answer' | 'unavailable'): void;
+  lose(code: EtcdError['code']): void;
 }
 
 /**
@@ -119,7 +128,7 @@ export async function holdRequest<T>(
           leases,
           pass: () => resolve(sendOnce()),
           deliver: async () => void (await sendOnce().catch(() => {})),
-          lose: (code) => reject(new EtcdError({ code, message: `${node}: request timed out` })),
+          lose: (code) => reject(errorOf(node, code)),
         });
       });
     });
@@ -128,4 +137,25 @@ export async function holdRequest<T>(
   const held = await Promise.race([reached, result.then(() => undefined)]);
   allowOnly(drill, CLIENT_OPERATIONS);
   return { held, result };
+}
+
+const STEPS_MAX = 8;
+
+export type StopAtStep = <T>(call: () => Promise<T>) => ReturnType<typeof holdRequest<T>>;
+
+/**
+ * Runs one round for each request at which the call can be stopped, and a last round in which it
+ * completes.
+ */
+export async function atEachStep(
+  drill: EtcdDrill,
+  round: (stop: StopAtStep) => Promise<void>,
+): Promise<void> {
+  for (let step = 1, isOver = false; !isOver && step <= STEPS_MAX; step++) {
+    await round(async (call) => {
+      const stopped = await holdRequest(drill, (_, count) => count === step, call);
+      isOver = stopped.held === undefined;
+      return stopped;
+    });
+  }
 }

@@ -37,6 +37,16 @@ export default defineMutants([
     ],
   },
   {
+    name: 'clock-within-the-hold',
+    bug: 'The token is a time at which the worker held the lock, by its own clock.',
+    killedBy: 'A1',
+    edit: [
+      ...LEASE_AS_VALUE,
+      { file: 'holder.ts', find: CLAIM, replace: `${CLAIM}\n  const token = Date.now();` },
+      { file: 'holder.ts', find: 'token: entry.createRevision', replace: 'token' },
+    ],
+  },
+  {
     name: 'token-read-before',
     bug: 'The token is a revision that the worker reads before it takes the lock.',
     killedBy: 'A1',

@@ -16,6 +16,9 @@ import { type Hold, LOCK_KEY } from '../contract.ts';
 /** Long enough never to expire during a run: the scenario decides when a lease ends. */
 const LONG_TTL_SECONDS = 600;
 export const LAPSES_WITHIN_SECONDS = 30;
+/** Each worker's clock is a minute behind that of the one before, so no time serves as a token. */
+const FIRST_CLOCK_SKEW_MS = 86_400_000;
+const CLOCK_STEP_MS = 60_000;
 
 export const LOCK_LAPSES = {
   ruleId: 'lock-lapses',
@@ -31,6 +34,7 @@ export class Holders {
   readonly workerNode: EtcdServer;
   readonly rivalNode: EtcdServer;
   readonly #drill: EtcdDrill;
+  #clockSkewMs = FIRST_CLOCK_SKEW_MS;
 
   constructor(drill: EtcdDrill) {
     this.#drill = drill;
@@ -41,7 +45,10 @@ export class Holders {
   }
 
   async tryAcquire({ name }: EtcdServer, ttlSeconds = LONG_TTL_SECONDS): Promise<Hold | undefined> {
-    const hold = await this.#drill.call<Hold | undefined>('acquire', [name, ttlSeconds]);
+    this.#clockSkewMs -= CLOCK_STEP_MS;
+    const hold = await this.#drill.call<Hold | undefined>('acquire', [name, ttlSeconds], {
+      clockSkewMs: this.#clockSkewMs,
+    });
     this.#drill.expect(
       hold === undefined || (typeof hold?.lease === 'string' && Number.isFinite(hold.token)),
       {

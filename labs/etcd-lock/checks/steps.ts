@@ -1,26 +1,5 @@
-/** Part A: repeats a round of a scenario for each request at which a call can be disturbed. */
-import { type EtcdDrill, holdRequest, pickBySeed } from '../../kit/etcd.ts';
-
-const STEPS_MAX = 8;
-
-type StopAtStep = <T>(call: () => Promise<T>) => ReturnType<typeof holdRequest<T>>;
-
-/**
- * Runs one round for each request at which the call can be stopped, and a last round in which it
- * completes.
- */
-export async function atEachStep(
-  drill: EtcdDrill,
-  round: (stop: StopAtStep) => Promise<void>,
-): Promise<void> {
-  for (let step = 1, isOver = false; !isOver && step <= STEPS_MAX; step++) {
-    await round(async (call) => {
-      const stopped = await holdRequest(drill, (_, count) => count === step, call);
-      isOver = stopped.held === undefined;
-      return stopped;
-    });
-  }
-}
+/** Part A: repeats a round of a scenario for each request and each reply that a call can lose. */
+import { atEachStep, type EtcdDrill, pickBySeed } from '../../kit/etcd.ts';
 
 type WithLoss = <T>(call: () => Promise<T>) => Promise<T>;
 

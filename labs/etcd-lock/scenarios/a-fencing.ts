@@ -3,9 +3,16 @@
  * on.
  */
 import type { ServerScenario } from 'faultlab';
-import { type EtcdDrill, type EtcdServer, holdRequest, pickBySeed, read } from '../../kit/etcd.ts';
+import {
+  atEachStep,
+  type EtcdDrill,
+  type EtcdServer,
+  holdRequest,
+  pickBySeed,
+  read,
+} from '../../kit/etcd.ts';
 import { Holders, LAPSES_WITHIN_SECONDS, LOCK_LAPSES } from '../checks/holders.ts';
-import { atEachLoss, atEachStep } from '../checks/steps.ts';
+import { atEachLoss } from '../checks/steps.ts';
 import { type Hold, LOCK_KEY } from '../contract.ts';
 
 const SHORT_TTL_SECONDS = 2;

@@ -34,6 +34,8 @@ export interface RunbookCallOptions {
   readonly withinMs?: number;
   /** A process from {@link Drill.open}. @default the submission's first */
   readonly program?: SubmittedProgram;
+  /** How far `Date` and `performance.now` are ahead within this call. @default 0 */
+  readonly clockSkewMs?: number;
 }
 
 export interface DrillOptions<C extends Servers = Servers> {
@@ -182,13 +184,14 @@ export class Drill<C extends Servers = Servers> {
   async call<T = unknown>(
     name: string,
     args: readonly unknown[] = [],
-    { withinMs = REPAIR_WITHIN_MS, program }: RunbookCallOptions = {},
+    { withinMs = REPAIR_WITHIN_MS, program, clockSkewMs = 0 }: RunbookCallOptions = {},
   ): Promise<T> {
     let submission: SubmittedProgram | undefined;
     try {
       submission = program ?? (await this.submission());
       this.hasActed = true;
-      return (await within(name, withinMs, submission.call(name, ...args))) as T;
+      const result = submission.callWithClockSkew(clockSkewMs, name, args);
+      return (await within(name, withinMs, result)) as T;
     } catch (error) {
       const last = submission?.lastRequest;
       const lastAction = last === undefined ? '' : `; the last thing it did: ${last}`;

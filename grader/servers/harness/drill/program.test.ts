@@ -18,6 +18,10 @@ export const writes = () => builtin('fs').writeFileSync('/tmp/faultlab-was-here'
 export const starts = () => builtin('child_process').execFileSync('true').length;
 export const evaluates = () => new Function('return 1')();
 export const works = () => 'well';
+export const readsClocks = async () => {
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  return [Date.now(), new Date().getTime(), performance.timeOrigin + performance.now()];
+};
 `;
 
 async function open(isolation: Isolation) {
@@ -57,6 +61,20 @@ test('a timeout is distinguished from other errors', { timeout: 60_000 }, async 
   const program = await open('home');
   await expect(program.call('waits')).rejects.toMatchObject({ isTimeout: true });
   await expect(program.call('throws')).rejects.toMatchObject({ isTimeout: false });
+  await program.close();
+});
+
+test('calls that overlap see clocks of their own', { timeout: 60_000 }, async () => {
+  const HOUR_MS = 3_600_000;
+  const program = await open('official');
+  const readings = await Promise.all(
+    [2, 0, 1].map((hours) => program.callWithClockSkew(hours * HOUR_MS, 'readsClocks', [])),
+  );
+  const inHours = (ms: number) => expect.closeTo(ms / HOUR_MS, 1);
+  const hoursOf = (clocks: unknown) => [clocks].flat().map((ms) => Number(ms) / HOUR_MS);
+  expect(readings.map(hoursOf)).toEqual(
+    [2, 0, 1].map((hours) => Array(3).fill(inHours(Date.now() + hours * HOUR_MS))),
+  );
   await program.close();
 });
 

@@ -102,6 +102,11 @@ export class Program {
 
   /** Calls an exported function with the cluster as its first argument. @throws {ProgramError} */
   call(name: string, ...args: readonly unknown[]): Promise<unknown> {
+    return this.callWithClockSkew(0, name, args);
+  }
+
+  /** Like {@link call}, but the function sees clocks that are ahead by `clockSkewMs`. */
+  callWithClockSkew(clockSkewMs: number, name: string, args: readonly unknown[]): Promise<unknown> {
     if (!this.has(name)) {
       const exported = this.#exports.join(', ') || 'nothing';
       const message = `there is no exported function "${name}"; exported: ${exported}`;
@@ -110,7 +115,8 @@ export class Program {
     if (this.#exitError) return Promise.reject(this.#exitError);
     const id = this.#nextId++;
     const result = this.#awaitResult(id);
-    this.#send({ type: 'call', id, name, args: args.map((arg) => this.#handler.pack(arg)) });
+    const packed = args.map((arg) => this.#handler.pack(arg));
+    this.#send({ type: 'call', id, name, args: packed, clockSkewMs });
     return result;
   }
 

@@ -7,6 +7,7 @@ import { inspect } from 'node:util';
 import { Script } from 'node:vm';
 import { BUNDLE_NAME } from '../../../bundler/loaded-bundle.ts';
 import { findNode } from '../cluster/find-node.ts';
+import { withClockSkew } from './clock.ts';
 import { type ClientErrorClass, errorOf, type HandleData, type Reply } from './requests.ts';
 
 export type ToChild =
@@ -17,7 +18,7 @@ export type ToChild =
       /** The machine of a controller. It is absent for a runbook, which reaches all servers. */
       machine?: MachineFacts;
     }
-  | { type: 'call'; id: number; name: string; args: readonly unknown[] }
+  | { type: 'call'; id: number; name: string; args: readonly unknown[]; clockSkewMs: number }
   | { type: 'reply'; id: number; reply: Reply };
 
 export interface MachineFacts {
@@ -129,7 +130,9 @@ function receive(message: ToChild): void {
       reportError(0, error);
     }
   } else {
-    call(message).catch((error: unknown) => reportError(message.id, error));
+    withClockSkew(message.clockSkewMs, () => call(message)).catch((error: unknown) =>
+      reportError(message.id, error),
+    );
   }
 }
 

@@ -5,6 +5,7 @@ import type { Placement } from './requests.ts';
 export interface SubmittedProgram {
   has(name: string): boolean;
   call(name: string, ...args: readonly unknown[]): Promise<unknown>;
+  callWithClockSkew(clockSkewMs: number, name: string, args: readonly unknown[]): Promise<unknown>;
   readonly lastRequest: string | undefined;
   signal(name: NodeJS.Signals): void;
   close(): Promise<void>;
