@@ -1,5 +1,6 @@
 /** The last part of the lab `consistency`: the same experiments and checkers, on a real etcd. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import scenarios from './scenarios/a-serializable-reads.ts';
 
 export default defineLab({
@@ -12,5 +13,6 @@ export default defineLab({
   given: ['contract.ts'],
   uses: ['consistency'],
   hours: '1–2',
+  clauses,
   parts: [{ id: 'A', title: 'Serializable reads', scenarios }],
 });

@@ -3,6 +3,7 @@
  * expose a flawed client.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import record from './scenarios/a-record.ts';
 import expose from './scenarios/b-expose.ts';
 
@@ -16,6 +17,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '4–5',
   clustersPerCore: 2,
+  clauses,
   parts: [
     { id: 'A', title: 'An honest record', scenarios: record },
     { id: 'B', title: 'Convict the suspect', scenarios: expose },

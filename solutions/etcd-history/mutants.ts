@@ -91,6 +91,87 @@ export default defineMutants([
     find: '(await node.get(key, REQUEST_TIMEOUT))',
     replace: '(await node.get(key, { serializable: true }))',
   }),
+  client('missing-reads-as-nothing', {
+    bug: 'A get of a missing key has no value.',
+    killedBy: 'A1',
+    find: "(await node.get(key, REQUEST_TIMEOUT))?.value ?? ''",
+    replace: '(await node.get(key, REQUEST_TIMEOUT))?.value',
+  }),
+  client('reads-by-prefix', {
+    bug: 'A get takes the first key that begins with its own.',
+    killedBy: 'A1',
+    find: '(await node.get(key, REQUEST_TIMEOUT))?.value',
+    replace: '(await node.range(key, REQUEST_TIMEOUT)).entries[0]?.value',
+  }),
+  client('creates-blindly', {
+    bug: 'A key that was found missing is written without a comparison.',
+    killedBy: 'A1',
+    find: '[{ key, modRevision: entry?.modRevision ?? 0 }]',
+    replace: 'entry ? [{ key, modRevision: entry.modRevision }] : []',
+  }),
+  client('empty-is-no-change', {
+    bug: 'A cas to the empty text is taken for a mismatch.',
+    killedBy: 'A1',
+    find: 'value === undefined',
+    replace: '!value',
+  }),
+  client('five-races', {
+    bug: 'After five lost races the loop ends, and the operation is called ok.',
+    killedBy: 'A1',
+    find: 'for (;;) {',
+    replace: 'for (let tries = 0; tries < 5; tries++) {',
+  }),
+  client('value-then-missing', {
+    bug: 'A cas from the empty text compares the value, and then asks whether the key is missing.',
+    killedBy: 'A1',
+    find: 'const { from, to } = operation;',
+    replace: `const { from, to } = operation;
+      const swap = async (test) => (await node.txn({ compare: [test], success: [{ put: key, value: to }] })).succeeded;
+      if (from === '') return { outcome: 'ok', done: (await swap({ key, value: '' })) || (await swap({ key, createRevision: 0 })) };`,
+  }),
+  client('full-is-refused', {
+    bug: 'A write that is answered with no-space is called failed.',
+    killedBy: 'A2',
+    find: "error.code === 'refused'",
+    replace: "error.code === 'refused' || error.code === 'no-space'",
+  }),
+  {
+    name: 'believes-the-last-error',
+    bug: 'A transaction without a reply is safely repeated, and the error of the second try decides.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'perform.ts',
+        find: '    const { succeeded } = await node.txn(\n      { compare, success: [{ put: key, value }] },\n      REQUEST_TIMEOUT,\n    );',
+        replace: `    const send = () => node.txn({ compare, success: [{ put: key, value }] }, REQUEST_TIMEOUT);
+    const { succeeded } = await send().catch(async (error) => {
+      const second = await send();
+      if (second.succeeded) return second;
+      throw error;
+    });`,
+      },
+    ],
+  },
+  client('error-means-missing', {
+    bug: 'A read that fails is taken for a missing key.',
+    killedBy: 'A3',
+    find: 'const entry = await node.get(key, REQUEST_TIMEOUT);',
+    replace: 'const entry = await node.get(key, REQUEST_TIMEOUT).catch(() => undefined);',
+  }),
+  client('same-value-is-mine', {
+    bug: 'After a timeout, a cas that finds its new value takes it for its own.',
+    killedBy: 'A3',
+    find: VERDICT,
+    replace: `if (!isCertain && operation.kind === 'cas' && (await node.get(operation.key).catch(() => {}))?.value === operation.to)
+      return { outcome: 'ok', done: true };
+    ${VERDICT}`,
+  }),
+  client('compares-a-stale-copy', {
+    bug: 'The read before a write is serializable, so a cas can miss the value that it expects.',
+    killedBy: 'A4',
+    find: 'const entry = await node.get(key, REQUEST_TIMEOUT);',
+    replace: 'const entry = await node.get(key, { serializable: true });',
+  }),
   hunt('reads-from-the-majority', {
     bug: 'A member is cut off, and nobody reads from it.',
     killedBy: 'B1',

@@ -54,11 +54,18 @@ export class Recorder {
     });
   }
 
-  /** Checks that an operation succeeds on a healthy member. `attempt` performs it once. */
-  async expectOk(
+  /** Checks that an operation succeeds on a healthy member. */
+  expectOk(node: EtcdServer, operation: Operation): Promise<void> {
+    return this.expectOkAttempt(node, JSON.stringify(operation), () =>
+      this.perform(node, operation),
+    );
+  }
+
+  /** Like `expectOk`, for an operation that `attempt` performs once. `what` describes it. */
+  async expectOkAttempt(
     node: EtcdServer,
-    operation: Operation,
-    attempt = () => this.perform(node, operation),
+    what: string,
+    attempt: () => Promise<Result>,
   ): Promise<void> {
     for (let tries = 0; tries < TRIES; tries++) {
       if ((await attempt()).outcome === 'ok') return;
@@ -67,7 +74,7 @@ export class Recorder {
     this.#drill.fail({
       ruleId: 'calm-is-ok',
       rule: 'An operation whose requests are answered is ok (handout, The contract)',
-      evidence: `${node.name} is healthy, and ${JSON.stringify(operation)} was not ok in ${TRIES} tries`,
+      evidence: `${node.name} is healthy, and ${what} was not ok in ${TRIES} tries`,
       lookAt:
         'is a comparison that does not hold a failure, an answer, or a reason to begin again?',
     });
@@ -87,6 +94,21 @@ export class Recorder {
         return { outcome: 'ok' };
       }),
     );
+  }
+
+  /** The rival performs an operation on a key that holds `before`, and that nobody else writes. */
+  async rivalPerforms(operation: Operation, before: string): Promise<void> {
+    const { key } = operation;
+    if (operation.kind === 'get') return this.rivalReads(key);
+    if (operation.kind === 'put') return this.rivalWrites(key, operation.value);
+    const value = operation.kind === 'cas' ? operation.to : before + operation.value;
+    const once = { compare: [{ key, value: before }], success: [{ put: key, value }] };
+    await this.#history.record('rival', operation, async () => {
+      await retryUntilAnswered(this.#drill, `a write of ${key}`, () =>
+        this.#rival.client.txn(once, SHORT_TIMEOUT),
+      );
+      return operation.kind === 'cas' ? { outcome: 'ok', done: true } : { outcome: 'ok' };
+    });
   }
 
   async expectLinearizable(lookAt: string): Promise<void> {

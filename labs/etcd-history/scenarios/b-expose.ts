@@ -72,7 +72,7 @@ function exposes(
       );
       drill.expect(verdict === 'violated', {
         ruleId: 'not-convicted',
-        rule: 'After a hunt, the history is not linearizable (handout, The contract)',
+        rule: 'The goal: leave a history that is not linearizable (handout, The contract)',
         evidence: `the checker finds no contradiction in ${history.operations.length} operations; the flawed client, at ${flawedNode.name}, performed ${flawedOperations.length} of them`,
         lookAt: description.lookAt,
       });
