@@ -3,6 +3,7 @@
  * that others have left half done.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import follow from './scenarios/a-follow.ts';
 import move from './scenarios/b-move.ts';
 
@@ -15,6 +16,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '5–7',
   clustersPerCore: 2,
+  clauses,
   parts: [
     { id: 'A', title: 'Follow a slot', scenarios: follow },
     { id: 'B', title: 'Move a slot', scenarios: move },

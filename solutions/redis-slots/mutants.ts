@@ -50,6 +50,48 @@ export default defineMutants([
     find: "else if (kind !== 'ASK') break;",
     replace: 'else tries--;',
   }),
+  client('always-asking', {
+    bug: 'Every command is sent after ASKING, to save a round trip.',
+    killedBy: 'A2',
+    find: 'owner.command(...command)',
+    replace: 'sendWithAsking(owner, command)',
+  }),
+  client('nil-is-failure', {
+    bug: 'The reply for a missing key is taken for a failure.',
+    killedBy: 'A2',
+    find: "return { outcome: 'ok', reply };",
+    replace: "return reply === null ? { outcome: 'fail' } : { outcome: 'ok', reply };",
+  }),
+  client('splits-the-command', {
+    bug: 'A command with keys on two nodes is sent key by key.',
+    killedBy: 'A3',
+    find: "else if (kind === 'TRYAGAIN') await sleep(PAUSE_MS);",
+    replace: `else if (kind === 'TRYAGAIN') {
+        const parts = [];
+        for (const key of command.slice(1)) parts.push((await execute(cluster, ['GET', key])).reply);
+        return { outcome: 'ok', reply: parts };
+      }`,
+  }),
+  client('doubts-only-the-owner', {
+    bug: 'A lost answer is unknown only if the command was not redirected by ASK.',
+    killedBy: 'A3',
+    find: "code === 'no-answer'",
+    replace: "code === 'no-answer' && !importer",
+  }),
+  client('waits-only-for-the-owner', {
+    bug: 'TRYAGAIN from the importing node is taken for a final answer.',
+    killedBy: 'A3',
+    find: "importer = kind === 'ASK'",
+    replace: `if (importer && kind === 'TRYAGAIN') break;
+      importer = kind === 'ASK'`,
+  }),
+  client('repeats-a-set', {
+    bug: 'A SET without an answer is sent again, as it looks idempotent.',
+    killedBy: 'A3',
+    find: "if (code === 'no-answer')",
+    replace: `if (code === 'no-answer' && command[0] === 'SET') continue;
+      if (code === 'no-answer')`,
+  }),
   move('migrating-first', {
     bug: 'The source sends clients on before the target expects them.',
     killedBy: 'B1',
@@ -71,6 +113,22 @@ export default defineMutants([
     common: true,
     find: '[target, source]',
     replace: '[source, target]',
+  }),
+  {
+    name: 'one-large-batch',
+    bug: 'One batch of a thousand keys is taken to be all.',
+    killedBy: 'B1',
+    edit: [
+      { file: 'move.ts', find: 'BATCH = 100', replace: 'BATCH = 1000' },
+      { file: 'move.ts', find: '0; keys = await keysOn(source, slot)', replace: '0; keys = []' },
+    ],
+  },
+  move('only-opens', {
+    bug: 'The keys are moved, and the slot is never given to the target.',
+    killedBy: 'B1',
+    find: 'for (const master of [target, source])',
+    replace: `if (slot >= 0) return;
+  for (const master of [target, source])`,
   }),
   runbook('makes-stable', {
     bug: 'An open slot is closed by STABLE, with keys on both nodes.',
@@ -106,6 +164,25 @@ export default defineMutants([
     find: 'if (stranded.length > 0) return moveSlot(cluster, slot, other.node.name);',
     replace:
       "for (const key of stranded) await other.node.command('MIGRATE', '127.0.0.1', owner.port, key, 0, 9000, 'AUTH', cluster.password).catch(() => {});",
+  }),
+  move('busy-key-throws', {
+    bug: 'MIGRATE has no REPLACE, and nobody expects BUSYKEY.',
+    killedBy: 'B3',
+    find: "['REPLACE', 'AUTH', password]",
+    replace: "['AUTH', password]",
+  }),
+  runbook('first-complaint', {
+    bug: 'Only the first complaint is looked into.',
+    killedBy: 'B3',
+    find: 'of complaints.reply as string[])',
+    replace: 'of complaints.reply.slice(0, 1))',
+  }),
+  runbook('open-or-hidden', {
+    bug: 'Complaints are read only if no slot was open.',
+    killedBy: 'B3',
+    find: 'await closeOpenSlots(cluster);',
+    replace:
+      'if ((await mastersOf(cluster)).some(({ open }) => open.length > 0)) return closeOpenSlots(cluster);',
   }),
   runbook('skips-empty-slots', {
     bug: 'Slots without keys stay with the node that leaves.',

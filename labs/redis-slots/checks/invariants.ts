@@ -3,8 +3,8 @@ import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import type { RedisServer, Slot, SlotsDrill } from './slot.ts';
 
 /**
- * Runs `action`. After each of its requests, a client increments an existing key and a new key of
- * each slot.
+ * Runs `action`. After each of its requests, a client increments these keys of each slot: an
+ * existing one, a new one, and the last that the request has named, which may be half copied.
  */
 export function underLoad(
   drill: SlotsDrill,
@@ -15,7 +15,9 @@ export function underLoad(
   const after: RequestHooks['after'] = async (request) => {
     const first = drill.node(`n${(++turn % 3) + 1}`);
     for (const slot of slots) {
-      for (const key of [slot.key((turn * 7) % slot.values.size), slot.key(slot.values.size)]) {
+      const named = request.text.split(' ').filter((word) => slot.values.has(word));
+      const keys = [slot.key((turn * 7) % slot.values.size), slot.key(slot.values.size)];
+      for (const key of [...keys, ...named.slice(-1)]) {
         const wanted = slot.increment(key);
         const got = await drill.cluster
           .send(first, 'INCR', key)
@@ -83,8 +85,12 @@ export async function expectValues(
  * Checks that only the owner has keys of the slot. A stray copy would reappear with the next move,
  * even after the key was deleted.
  */
-export async function expectNoStrays(drill: SlotsDrill, slot: Slot): Promise<void> {
-  for (const node of drill.cluster.nodes) {
+export async function expectNoStrays(
+  drill: SlotsDrill,
+  slot: Slot,
+  nodes: readonly RedisServer[] = drill.cluster.nodes,
+): Promise<void> {
+  for (const node of nodes) {
     const [, ...others] = await node.members();
     const owner = others.find(({ slots }) => slots.includes(slot.number));
     if (!owner) continue;

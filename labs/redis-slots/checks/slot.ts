@@ -34,10 +34,18 @@ export class Slot {
     for (;;) {
       const slot = new Slot(drill, owner, `{cart${drill.draw.int(100, 999)}}`);
       if (!slots.includes(slot.number) || (await slot.keysOn(owner)).length > 0) continue;
-      for (let i = 0; i < size; i++) slot.values.set(slot.key(i), drill.draw.int(10, 99));
-      if (size > 0) await owner.command('MSET', ...[...slot.values].flat());
+      if (size > 0) await slot.addKeys(size);
       return slot;
     }
+  }
+
+  async addKeys(count: number): Promise<void> {
+    const entries = Array.from(
+      { length: count },
+      (_, i) => [this.key(this.values.size + i), this.#drill.draw.int(10, 99)] as const,
+    );
+    await this.#owner.command('MSET', ...entries.flat());
+    for (const [key, value] of entries) this.values.set(key, value);
   }
 
   key(index: number | string): string {
@@ -79,10 +87,14 @@ export class Slot {
     await this.#migrate(target, await this.keysOn(this.#owner));
     for (const node of new Set([target, this.#owner, ...nodes]))
       await this.setState(node, 'NODE', target);
+    await this.waitUntilKnownAt(target);
+  }
+
+  /** Waits until all nodes know the new owner, and its epoch, which the next owner must exceed. */
+  async waitUntilKnownAt(target: RedisServer): Promise<void> {
     this.#owner = target;
-    // The next owner must know this epoch in order to choose a higher one.
     const [{ id, epoch }] = await target.members();
-    for (const node of nodes) {
+    for (const node of this.#drill.cluster.nodes) {
       const knows = async () =>
         (await node.members()).some(
           (member) =>

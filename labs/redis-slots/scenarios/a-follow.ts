@@ -2,7 +2,7 @@
 import type { ServerScenario } from 'faultlab';
 import { firstWith, type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { expectValues } from '../checks/invariants.ts';
-import { rolesOf, Slot, type SlotsDrill } from '../checks/slot.ts';
+import { type RedisServer, rolesOf, Slot, type SlotsDrill } from '../checks/slot.ts';
 import { type Command, REFUSALS_MAX, type Result } from '../contract.ts';
 
 const formatResult = (result: Result | undefined) =>
@@ -91,11 +91,60 @@ const halfMoved: ServerScenario<'redis-cluster'> = {
     await expectCount(drill, slot, 10);
     let moving: Promise<void> | undefined;
     const moveOn = () => (moving ??= slot.finishMove(target).then(() => slot.move(third)));
-    await expectCount(drill, slot, 1, { after: (_, refusal) => refusal && moveOn() });
+    const redirects = await expectCount(drill, slot, 1, {
+      after: (_, refusal) => refusal && moveOn(),
+    });
     await moveOn();
+    if (redirects.length > 0) await expectDirect(drill, slot, 2);
+    await slot.move(target);
+    await slot.beginMove(third, 0);
+    drill.note(`slot ${slot.number} begins to move back to ${third.name}, its last known owner`);
+    await expectCount(drill, slot, 0);
+    await expectResult(drill, ['GET', slot.key('missing')], { outcome: 'ok', reply: null });
+    await slot.finishMove(third);
     await expectValues(drill, [slot]);
   },
 };
+
+/** Checks a command whose keys are not all on one node, until the move ends. */
+async function expectSplitCommand(
+  drill: SlotsDrill,
+  slot: Slot,
+  target: RedisServer,
+  keys: readonly [string, string],
+): Promise<void> {
+  let tries = 0;
+  const reply = keys.map((key) => slot.values.get(key)?.toString() ?? null);
+  const after: RequestHooks['after'] = (_, refusal) =>
+    refusal.startsWith('TRYAGAIN') && ++tries === 2 && slot.finishMove(target);
+  await expectResult(drill, ['MGET', ...keys], { outcome: 'ok', reply }, { after });
+  drill.expect(tries >= 2, {
+    ruleId: 'command-whole',
+    rule: 'A command is sent as it is (handout, The contract)',
+    evidence: `MGET had an answer while ${target.name} had ${keys[0]}, and not ${keys[1]}`,
+    lookAt: 'what can another client do between two parts of a command?',
+  });
+}
+
+/** Checks commands that are wrong, and commands whose answers are lost. */
+async function expectNoSecondTry(drill: SlotsDrill, slot: Slot, index: number): Promise<void> {
+  const key = slot.key(index);
+  await expectResult(drill, ['LPOP', key], { outcome: 'fail' });
+  await expectResult(drill, ['INCRBY', key, 'many'], { outcome: 'fail' });
+  const commands: Command[] = [
+    ['SET', key, slot.increment(key)],
+    ['INCR', key],
+  ];
+  slot.increment(key);
+  for (const command of commands)
+    await expectResult(
+      drill,
+      command,
+      { outcome: 'unknown' },
+      { losesAnswer: firstWith(`${command[0]} ${key}`) },
+    );
+  await expectCount(drill, slot, index);
+}
 
 const retries: ServerScenario<'redis-cluster'> = {
   id: 'A3',
@@ -104,38 +153,15 @@ const retries: ServerScenario<'redis-cluster'> = {
   nodes: 3,
   lookAt: 'after which errors is it certain that nothing has happened, and which of them pass?',
   async run(drill) {
-    const [source, target] = rolesOf(drill);
+    const [source, target, third] = rolesOf(drill);
     const slot = await Slot.create(drill, source, 10);
     await slot.beginMove(target, 5);
-    const [migratedKey, remainingKey] = [slot.key(0), slot.key(9)];
-    let tries = 0;
-    const reply = [migratedKey, remainingKey].map((key) => String(slot.values.get(key)));
-    await expectResult(
-      drill,
-      ['MGET', migratedKey, remainingKey],
-      { outcome: 'ok', reply },
-      {
-        after: (_, refusal) =>
-          refusal.startsWith('TRYAGAIN') && ++tries === 2 && slot.finishMove(target),
-      },
-    );
-    drill.expect(tries >= 2, {
-      ruleId: 'command-whole',
-      rule: 'A command is sent as it is (handout, The contract)',
-      evidence: `MGET had an answer while ${migratedKey} was on ${target.name}, and ${remainingKey} on ${source.name}`,
-      lookAt: 'what can another client do between two parts of a command?',
-    });
-    await expectResult(drill, ['LPOP', remainingKey], { outcome: 'fail' });
-    slot.increment(remainingKey);
-    await expectResult(
-      drill,
-      ['INCR', remainingKey],
-      { outcome: 'unknown' },
-      {
-        losesAnswer: firstWith('INCR'),
-      },
-    );
-    await expectCount(drill, slot, 9);
+    await expectSplitCommand(drill, slot, target, [slot.key(0), slot.key(9)]);
+    await expectNoSecondTry(drill, slot, 9);
+    // From here on the answers come from the importing node, after an ASK.
+    await slot.beginMove(third, 5);
+    await expectNoSecondTry(drill, slot, 0);
+    await expectSplitCommand(drill, slot, third, [slot.key(0), slot.key('missing')]);
     await expectValues(drill, [slot]);
   },
 };

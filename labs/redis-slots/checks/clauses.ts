@@ -1,0 +1,58 @@
+/** The contract, from which the handout is generated. */
+import type { Clause } from 'faultlab';
+import { REFUSALS_MAX } from '../contract.ts';
+
+const EXECUTE = 'For `execute`';
+const MOVING = 'In B1, B2 and B4';
+const RETURNED = 'When `moveSlot`, `repair` or `retire` returns';
+
+export const clauses: readonly Clause[] = [
+  {
+    id: 'finishes',
+    text: 'Each call finishes within a minute, and without an error.',
+    rules: ['runbook-throws', 'runbook-hangs', 'servers-answer'],
+  },
+  { id: 'command-whole', when: EXECUTE, text: 'It sends a command as it is.' },
+  {
+    id: 'right-result',
+    when: EXECUTE,
+    text: 'It has the command carried out at most once, and resolves to a result of [contract.ts](contract.ts): `ok` with the reply, wherever the keys are; `fail` if the command itself is wrong; `unknown` if its answer is lost.',
+  },
+  {
+    id: 'in-circles',
+    when: EXECUTE,
+    text: `One command is refused at most ${REFUSALS_MAX} times, redirects included. \`TRYAGAIN\` does not last: the grader ends its move after the second one.`,
+  },
+  {
+    id: 'owner-first',
+    when: EXECUTE,
+    text: 'Once it has found the owner of a slot, it asks that node first.',
+  },
+  {
+    id: 'served-throughout',
+    when: MOVING,
+    text: 'A client that writes after any of your requests reaches every key, with its value.',
+  },
+  {
+    id: 'slots-closed',
+    when: RETURNED,
+    text: 'Every slot has an owner, and none is importing or migrating.',
+    rules: ['slots-covered', 'slot-open'],
+  },
+  {
+    id: 'keys-kept',
+    when: RETURNED,
+    text: 'Every key has the value that clients gave it last, whichever node they ask first.',
+  },
+  { id: 'one-copy', when: RETURNED, text: 'Only the owner of a slot has keys in it.' },
+  {
+    id: 'slot-moved',
+    when: RETURNED,
+    text: 'After `moveSlot`, the named node owns the slot. After `repair`, any node may.',
+  },
+  {
+    id: 'node-gone',
+    when: RETURNED,
+    text: 'After `retire`, the named node is stopped, and no other node lists it.',
+  },
+];
