@@ -1,5 +1,6 @@
 /** The disk is full: recover without deleting WAL, and raise an alarm in time for the next one. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import recovery from './scenarios/a-recovery.ts';
 import prevention from './scenarios/b-prevention.ts';
 
@@ -12,6 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '3–5',
+  clauses,
   parts: [
     { id: 'A', title: 'Repair a full disk', scenarios: recovery },
     { id: 'B', title: 'An alarm in time', scenarios: prevention },

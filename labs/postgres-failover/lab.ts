@@ -1,5 +1,6 @@
 /** A controller for each machine: lease, promotion, fence, rejoin. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import lease from './scenarios/a-lease.ts';
 import fence from './scenarios/b-fencing.ts';
 import secondFailure from './scenarios/c-second-failure.ts';
@@ -16,6 +17,7 @@ export default defineLab({
   store: 'kv-raft',
   clustersPerCore: 2,
   hours: '10–16',
+  clauses,
   parts: [
     { id: 'A', title: 'A lease', scenarios: lease },
     { id: 'B', title: 'A fence', scenarios: fence },

@@ -1,5 +1,6 @@
 /** Isolation levels on a real PostgreSQL: cause anomalies, then prevent them. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import anomalies from './scenarios/a-anomalies.ts';
 import prevent from './scenarios/b-serializable.ts';
 import shapes from './scenarios/b-shapes.ts';
@@ -12,6 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '3–5',
+  clauses,
   parts: [
     { id: 'A', title: 'Cause anomalies', scenarios: anomalies },
     { id: 'B', title: 'Prevent anomalies', scenarios: [...prevent, ...shapes] },

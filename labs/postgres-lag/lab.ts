@@ -1,5 +1,6 @@
 /** Replication lag on real PostgreSQL servers: measure lag, end lag, read in spite of lag. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import measure from './scenarios/a-measure.ts';
 import repair from './scenarios/b-repair.ts';
 import read from './scenarios/c-read.ts';
@@ -12,6 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '4–6',
+  clauses,
   parts: [
     { id: 'A', title: 'Measure lag', scenarios: measure },
     { id: 'B', title: 'End lag', scenarios: repair },

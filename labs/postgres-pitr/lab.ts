@@ -1,5 +1,6 @@
 /** Point-in-time recovery from a base backup and a WAL archive. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import restore from './scenarios/a-restore.ts';
 import backup from './scenarios/b-backup.ts';
 
@@ -11,6 +12,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: [],
   hours: '4–6',
+  clauses,
   parts: [
     { id: 'A', title: 'Restore the right moment', scenarios: restore },
     { id: 'B', title: 'Prove the backup', scenarios: backup },

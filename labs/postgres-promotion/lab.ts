@@ -1,5 +1,6 @@
 /** The primary is gone: which standby has the data, and what does a commit guarantee? */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import failover from './scenarios/a-failover.ts';
 import outcomes from './scenarios/b-outcomes.ts';
 import quorum from './scenarios/c-quorum.ts';
@@ -12,6 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '4–6',
+  clauses,
   parts: [
     { id: 'A', title: 'Who has the data?', scenarios: failover },
     { id: 'B', title: 'What is a commit worth?', scenarios: outcomes },

@@ -1,5 +1,6 @@
 /** Two primaries: fence one, save what only it has, and make one cluster again. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import oneCluster from './scenarios/a-one-cluster.ts';
 import rewind from './scenarios/b-rewind.ts';
 
@@ -11,6 +12,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '4–6',
+  clauses,
   parts: [
     { id: 'A', title: 'One cluster again', scenarios: oneCluster },
     { id: 'B', title: 'By copying what differs', scenarios: rewind },

@@ -1,5 +1,6 @@
 /** WAL that is recycled before a standby has it, and WAL that is retained for nobody. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import missingWal from './scenarios/a-missing-wal.ts';
 import retainedWal from './scenarios/b-retained-wal.ts';
 
@@ -12,6 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: [],
   hours: '3–5',
+  clauses,
   parts: [
     { id: 'A', title: 'Missing WAL', scenarios: missingWal },
     { id: 'B', title: 'WAL that is never removed', scenarios: retainedWal },

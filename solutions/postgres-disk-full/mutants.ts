@@ -120,4 +120,23 @@ export default defineMutants([
     replace: `  if (Number(slot?.kept) > shortfall) await n1.sql('SELECT pg_drop_replication_slot($1)', [slot?.name]);
   if (Number(slot?.kept) > shortfall)`,
   }),
+  runbook('keeps-five-megabytes', {
+    bug: 'A slot may keep 5 MB, which is less than a standby may miss.',
+    killedBy: 'B1',
+    find: "'16MB'",
+    replace: "'5MB'",
+  }),
+  runbook('alarm-at-a-third', {
+    bug: 'The alarm comes when a third is free.',
+    killedBy: 'B2',
+    find: 'if (free > FREE_SHARE_MIN * size) return [];',
+    replace: 'if (free > size / 3) return [];',
+  }),
+  runbook('blames-a-young-slot', {
+    bug: 'A slot that nobody reads gets the blame if it keeps anything at all.',
+    killedBy: 'B2',
+    find: 'if (Number(slot?.kept) > shortfall)',
+    replace:
+      "if ((await n1.sql('SELECT FROM pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL')).length > 0)",
+  }),
 ]);

@@ -17,6 +17,12 @@ export default defineMutants([
     find: "WHERE name = 'bob'",
     replace: "WHERE name = 'alice' AND false",
   }),
+  runbook('deletes-the-doctors', {
+    bug: 'The doctors are deleted, which the trigger does not see.',
+    killedBy: 'A2',
+    find: "UPDATE doctors SET on_call = false WHERE name = 'bob'",
+    replace: "DELETE FROM doctors WHERE name = 'bob'",
+  }),
   client('repeatable-read', {
     bug: 'REPEATABLE READ is used as if it were serializable: it is snapshot isolation, and has write skew.',
     killedBy: 'B1',
@@ -70,6 +76,20 @@ export default defineMutants([
     killedBy: 'B2',
     find: "return isCommitting ? 'unknown' : 'aborted';",
     replace: "return isCommitting && !code ? 'unknown' : 'aborted';",
+  }),
+  client('an-end-is-a-commit', {
+    bug: 'A session that ends after COMMIT was sent is taken to have committed.',
+    killedBy: 'B2',
+    find: "await session.query('COMMIT');",
+    replace:
+      "await session.query('COMMIT').catch((error) => { if (error.code !== '57P01') throw error; });",
+  }),
+  client('throws-when-ended', {
+    bug: 'The end of a session before COMMIT is passed on as an error.',
+    killedBy: 'B2',
+    find: "return isCommitting ? 'unknown' : 'aborted';",
+    replace: `if (!isCommitting) throw error;
+        return 'unknown';`,
   }),
   client('few-attempts', {
     bug: 'Three attempts are enough for everybody but eight clients on two lists.',

@@ -11,6 +11,12 @@ export default defineMutants([
     find: 'pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_replay_lsn()) AS behind',
     replace: 'pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS behind',
   }),
+  runbook('counts-kilobytes', {
+    bug: 'The lag is given in kilobytes.',
+    killedBy: 'A1',
+    find: 'bytesBehind: progress.behind',
+    replace: 'bytesBehind: progress.behind / 1024',
+  }),
   runbook('asks-no-startup-process', {
     bug: 'Nobody asks what replay waits for: a query conflict is not recognised.',
     killedBy: 'A1',
@@ -175,4 +181,53 @@ const written = new Map<string, Token>();`,
       },
     ],
   },
+  runbook('paused-is-late', {
+    bug: 'A paused replay is named as the cause, though nothing waits to be replayed.',
+    killedBy: 'A2',
+    find: "  if (behind < NOISE_BYTES) return 'none';",
+    replace: `  if ((await standby.sql('SELECT WHERE pg_is_wal_replay_paused()')).length > 0) return 'replay paused';
+  if (behind < NOISE_BYTES) return 'none';`,
+  }),
+  runbook('blames-any-reader', {
+    bug: 'Any session that idles in a transaction is taken for a query conflict.',
+    killedBy: 'A1',
+    find: '  if (state?.pause !==',
+    replace: `  const idle = await standby.sql("SELECT FROM pg_stat_activity WHERE state = 'idle in transaction'");
+  if (idle.length > 0) return 'query conflict';
+  if (state?.pause !==`,
+  }),
+  runbook('diagnosis-ends-readers', {
+    bug: 'The diagnosis ends the session that it finds in the way.',
+    killedBy: 'A1',
+    find: '      return { standby: standby.name,',
+    replace: `      if (cause === 'query conflict') await standby.sql(TERMINATE_IDLE_READERS.replace('(pid)', '(pid, 5000)'));
+      return { standby: standby.name,`,
+  }),
+  runbook('repairs-only-one', {
+    bug: 'The repair ends after the first standby that was late.',
+    killedBy: 'B2',
+    find: '    await waitForCatchUp(cluster, cluster.node(standby));',
+    replace: '    return waitForCatchUp(cluster, cluster.node(standby));',
+  }),
+  router('empty-is-missing', {
+    bug: 'An empty value is returned as undefined.',
+    killedBy: 'C1',
+    find: '{ value: row?.value }',
+    replace: '{ value: row?.value || undefined }',
+  }),
+  router('value-before-position', {
+    bug: 'The value is read first, and the position is checked afterwards.',
+    killedBy: 'C2',
+    find: '  if (after !== undefined) {',
+    replace: `  if (after !== undefined) {
+    const early = await readAt(node, key);
+    const [at] = await node.sql('SELECT pg_last_wal_replay_lsn() >= $1::pg_lsn AS there', [after]);
+    return at.there ? early : undefined;`,
+  }),
+  router('error-is-missing', {
+    bug: 'A standby that fails after it has told its position is taken to have no row.',
+    killedBy: 'C2',
+    find: "WHERE key = $1', [key]);",
+    replace: "WHERE key = $1', [key]).catch(() => []);",
+  }),
 ]);

@@ -58,6 +58,27 @@ export default defineMutants([
   await archiveAll(cluster, primary);
   await recover(`,
   }),
+  runbook('looks-then-overwrites', {
+    bug: 'The rows that the accident wrote last are listed, and then overwritten without another look.',
+    killedBy: 'A2',
+    find: "  const rows = await spare.sql('SELECT * FROM writes');\n",
+    replace: `  const rows = await spare.sql('SELECT * FROM writes');
+  for (const { id } of await primary.sql('SELECT id FROM writes WHERE xmin::text = $1', [xid]))
+    await primary.sql('UPDATE writes SET body = $1 WHERE id = $2', [rows.find((row) => row.id === id).body, id]);
+`,
+  }),
+  runbook('guesses-the-body', {
+    bug: 'The rows that come back get the body that most rows have.',
+    killedBy: 'A1',
+    find: "spare.sql('SELECT * FROM writes')",
+    replace: 'spare.sql("SELECT id, client, node, repeat(\'x\', 100) AS body FROM writes")',
+  }),
+  runbook('restores-some-columns', {
+    bug: 'Only id and body come back; the other columns get defaults.',
+    killedBy: 'A1',
+    find: "spare.sql('SELECT * FROM writes')",
+    replace: 'spare.sql("SELECT id, body, 0 AS client, \'\' AS node FROM writes")',
+  }),
   runbook('the-standby-is-the-backup', {
     bug: 'No backup is taken: the standby has everything, until its disk is gone as well.',
     killedBy: 'B1',

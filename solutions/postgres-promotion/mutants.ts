@@ -136,4 +136,23 @@ export default defineMutants([
     find: "synchronous_standby_names: `ANY 1 (${standbys.join(', ')})`",
     replace: "synchronous_commit: 'remote_apply'",
   }),
+  runbook('suspects-the-last-node', {
+    bug: 'The last node is taken for the one on another timeline, without asking.',
+    killedBy: 'A2',
+    find: '    .filter(({ timeline }) => timeline === originalTimeline)\n',
+    replace: `    .filter(({ node }) => node.name !== 'n4')
+`,
+  }),
+  client('knows-two-refusals', {
+    bug: 'Only a duplicate key and a standby count as refusals.',
+    killedBy: 'B2',
+    find: 'return wasSent && /^(08|57)/.test(code);',
+    replace: "return wasSent && code !== '23505' && code !== '25006';",
+  }),
+  client('refused-connection-throws', {
+    bug: 'The error of a connection that was refused is passed on.',
+    killedBy: 'B2',
+    find: "return 'fail'; // Nothing was sent.",
+    replace: "throw new Error('no connection');",
+  }),
 ]);

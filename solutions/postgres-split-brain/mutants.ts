@@ -94,4 +94,23 @@ export default defineMutants([
     find: '    primary_conninfo: old.conninfo(newPrimary.name),\n',
     replace: '',
   }),
+  runbook('looks-before-the-fence', {
+    bug: 'An old primary that runs is read first, and stopped afterwards.',
+    killedBy: 'A1',
+    find: '  await fence(old);\n',
+    replace: `  if (!(await old.isRunning())) await fence(old);
+`,
+  }),
+  runbook('changed-is-not-100', {
+    bug: 'A row counts as changed on the old primary if its balance is not the first one.',
+    killedBy: 'A1',
+    find: 'xid <= lastCommonXid ||',
+    replace: 'balance === 100 ||',
+  }),
+  runbook('rewinds-a-running-server', {
+    bug: 'pg_rewind runs while the old primary does, and refuses.',
+    killedBy: 'A1',
+    find: '  await old.stop();\n',
+    replace: '',
+  }),
 ]);

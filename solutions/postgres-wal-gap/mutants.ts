@@ -167,4 +167,31 @@ export default defineMutants([
     find: 'max_slot_wal_keep_size:',
     replace: 'max_wal_size:',
   }),
+  runbook('repairs-only-one', {
+    bug: 'The repair is for the first standby that misses WAL, and no other.',
+    killedBy: 'A1',
+    find: '    if (await isMissingWal(primary, standby)) {\n',
+    replace: `    if (await isMissingWal(primary, standby)) {
+      if ((await standby.list(cluster.archiveDir)).length > 0 && (await cluster.nodes[1].sql('SHOW restore_command'))[0].restore_command) continue;
+`,
+  }),
+  runbook('keeps-eight-megabytes', {
+    bug: 'Slots may keep 8 MB, which is less than a standby may miss.',
+    killedBy: 'A2',
+    find: "'24MB'",
+    replace: "'8MB'",
+  }),
+  runbook('bounds-only-old-slots', {
+    bug: 'A limit is set only where slots were in use already, and not for the new ones.',
+    killedBy: 'A2',
+    find: '  await primary.configure({ max_slot',
+    replace:
+      "  if ((await primary.sql('SELECT FROM pg_replication_slots')).length > 0) await primary.configure({ max_slot",
+  }),
+  runbook('drops-one-slot', {
+    bug: 'Only the first slot without an owner is dropped.',
+    killedBy: 'B1',
+    find: 'if (!nodes.includes(name)) await primary',
+    replace: 'if (!nodes.includes(name)) return primary',
+  }),
 ]);

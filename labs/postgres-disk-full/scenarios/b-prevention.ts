@@ -12,6 +12,9 @@ import {
 } from '../checks/disk.ts';
 import { type Alarm, FREE_SHARE_MIN } from '../contract.ts';
 
+/** The contract says 8. The rest is left for the clients, and for the segment that is open. */
+const MISSED_MB = 7;
+
 const slotLimit: ServerScenario = {
   id: 'B1',
   title:
@@ -28,18 +31,18 @@ const slotLimit: ServerScenario = {
     await drill.assume('some writes', async () => workload.acknowledged > 10);
     await drill.call('protect');
     drill.note('protect returned');
-    const missedMb = 4 + (drill.seed % 3);
+    await expectFollows(drill, await caughtUpCondition(drill, standby));
     links.cut('n1', 'n2');
-    await writeWal(primary, missedMb);
+    await writeWal(primary, MISSED_MB);
     await primary.sql('CHECKPOINT');
     links.heal();
     links.reset('n1', 'n2');
-    drill.note(`n2 was cut off for ${missedMb} MB of WAL`);
+    drill.note(`n2 was cut off for ${MISSED_MB} MB of WAL`);
     await drill.eventually(await caughtUpCondition(drill, standby), {
       ruleId: 'standby-lost',
       rule: 'A standby that has missed 8 MB of WAL still finds it (handout, The contract)',
       evidence: async () =>
-        `n2 was cut off while ${missedMb} MB were written, and does not follow: ${await standby.logTail(1)}`,
+        `n2 was cut off while ${MISSED_MB} MB were written, and does not follow: ${await standby.logTail(1)}`,
       lookAt: 'how long an absence does a slot’s limit cover?',
     });
     await primary.sql("SELECT pg_create_physical_replication_slot('forgotten', true)");
@@ -105,7 +108,7 @@ async function writeUntilFull(drill: Drill, sizeMb: number): Promise<number> {
   return sizeMb;
 }
 
-async function expectAlarms(drill: Drill, wanted: readonly Alarm[], when: string): Promise<void> {
+async function callAlarms(drill: Drill): Promise<readonly Alarm[]> {
   const before = (await slotsOf(drill.cluster.primary)).join(', ');
   const got = await drill.call<readonly Alarm[]>('alarms');
   const after = (await slotsOf(drill.cluster.primary)).join(', ');
@@ -115,6 +118,11 @@ async function expectAlarms(drill: Drill, wanted: readonly Alarm[], when: string
     evidence: `n1 had the slots ${before}; after alarms it has ${after || 'none'}`,
     lookAt: 'who may decide that a slot is no longer needed?',
   });
+  return got;
+}
+
+async function expectAlarms(drill: Drill, wanted: readonly Alarm[], when: string): Promise<void> {
+  const got = await callAlarms(drill);
   const formatAlarms = (alarms: unknown) =>
     JSON.stringify(alarms) === '[]' ? 'no alarm' : JSON.stringify(alarms);
   const free = formatPercent(await freeShare(drill.cluster.primary));
@@ -134,6 +142,25 @@ async function expectAlarms(drill: Drill, wanted: readonly Alarm[], when: string
         ? 'does what you measure tell how much room is left?'
         : 'how many bytes does each slot keep now, if any, and how many wait for the archive?',
   });
+}
+
+/** Any cause is right just below the limit, where even the lag of n2 can be more than is missing. */
+async function expectSomeAlarm(drill: Drill): Promise<void> {
+  const got = await callAlarms(drill);
+  drill.expect(Array.isArray(got) && got.length === 1, {
+    ruleId: 'wrong-alarm',
+    rule: 'An alarm comes when less than 40 % of a disk is free (contract, Alarm)',
+    evidence: `with ${formatPercent(await freeShare(drill.cluster.primary))} of the disk of n1 free, alarms returned ${JSON.stringify(got)}`,
+    lookAt: 'below which share of free space is an alarm due?',
+  });
+}
+
+/** Runs the check while there is a slot that nobody reads, and that keeps next to nothing. */
+async function withHarmlessSlot(drill: Drill, check: () => Promise<void>): Promise<void> {
+  const { primary } = drill.cluster;
+  await primary.sql("SELECT pg_create_physical_replication_slot('created_today', true)");
+  await check();
+  await primary.sql("SELECT pg_drop_replication_slot('created_today')");
 }
 
 /**
@@ -188,8 +215,10 @@ const timelyAlarm: ServerScenario = {
     await expectAlarms(drill, [], 'with all well');
 
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [slot]);
-    await fillBelow(drill, () => writeWal(primary, 1), FREE_SHARE_MIN + 0.08);
+    await fillBelow(drill, () => writeWal(primary, 1), FREE_SHARE_MIN + 0.04);
     await expectAlarms(drill, [], `with some WAL kept for the slot ${slot}`);
+    await fillBelow(drill, () => writeWal(primary, 1), FREE_SHARE_MIN - 0.02);
+    await expectSomeAlarm(drill);
     await fillBelow(drill, () => writeWal(primary, 1));
     drill.note(`the slot ${slot} keeps WAL`);
     await expectAlarms(
@@ -204,10 +233,8 @@ const timelyAlarm: ServerScenario = {
     await primary.configure({ archive_command: 'false' });
     await fillBelow(drill, () => writeWal(primary, 1));
     drill.note('nothing can be archived');
-    await expectAlarms(
-      drill,
-      [{ node: 'n1', cause: 'archive' }],
-      'with WAL that cannot be archived',
+    await withHarmlessSlot(drill, () =>
+      expectAlarms(drill, [{ node: 'n1', cause: 'archive' }], 'with WAL that cannot be archived'),
     );
     await primary.configure({ archive_command: archive?.command ?? '' });
     await waitForFreeSpace(drill);
@@ -218,7 +245,9 @@ const timelyAlarm: ServerScenario = {
       await primary.sql("INSERT INTO pictures VALUES (repeat('x', 1000000))");
     });
     drill.note('the archive works again, and a table has grown');
-    await expectAlarms(drill, [{ node: 'n1', cause: 'data' }], 'with a table that has grown');
+    await withHarmlessSlot(drill, () =>
+      expectAlarms(drill, [{ node: 'n1', cause: 'data' }], 'with a table that has grown'),
+    );
   },
 };
 

@@ -49,7 +49,7 @@ const lostUpdate: ServerScenario = {
     const [count, added] = [await countCommitted(drill), (row?.n ?? 0) - initial];
     drill.expect(count >= 2 && added >= 1 && added < count, {
       ruleId: 'no-lost-update',
-      rule: 'More increments have committed than the counter shows (Adya 1999, P-4)',
+      rule: 'The goal: lose an update, so that more increments commit than the counter shows (Adya 1999, P-4)',
       evidence: `${count} transactions have committed an update, and the counter went from ${initial} to ${row?.n}`,
       lookAt: 'when did the second transaction read what it writes back?',
     });
@@ -73,13 +73,14 @@ const writeSkew: ServerScenario = {
       THEN RAISE EXCEPTION 'nobody would be on call'; END IF;`;
     await primary.sql(auditTriggerSql('doctors', 'repeatable read', rule));
     await drill.call('writeSkew');
-    const [row] = await primary.sql<{ n: number }>(
-      'SELECT count(*) AS n FROM doctors WHERE on_call',
-    );
-    drill.expect(row?.n === 0, {
+    const doctors = await primary.sql<{ on_call: boolean }>('SELECT on_call FROM doctors');
+    const onCall = doctors.filter(({ on_call }) => on_call).length;
+    const committed = await countCommitted(drill);
+    // The trigger sees only updates, so a doctor who was deleted proves nothing.
+    drill.expect(onCall === 0 && doctors.length >= 3 && committed >= 2, {
       ruleId: 'no-write-skew',
-      rule: 'The invariant is broken, though every transaction kept it (Berenson et al. 1995, A5B)',
-      evidence: `${row?.n} doctors are on call; ${await countCommitted(drill)} transactions have committed an update`,
+      rule: 'The goal: break the invariant, though every transaction keeps it (Berenson et al. 1995, A5B)',
+      evidence: `${doctors.length} doctors are left, and ${onCall} are on call; ${committed} transactions have committed an update`,
       lookAt:
         'when does the second transaction take its snapshot, and when does the first one commit?',
     });

@@ -1,5 +1,6 @@
 /** Part B: transactions under load, judged by their history. */
 import { type Drill, type History, judgeHistory, type ServerScenario, sleep } from 'faultlab';
+import { expectTrueAtEachStep, expectTrueOutcome, outcomeOf } from '../checks/outcomes.ts';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
 type Transaction = readonly ListOperation[];
@@ -40,7 +41,7 @@ async function record(drill: Drill, load: Load, perform: Perform): Promise<Recor
       const callAt = drill.nowMs;
       const ended = await perform(input);
       const isOk = Array.isArray(ended);
-      const outcome = isOk ? 'ok' : ended === 'aborted' ? 'fail' : 'unknown';
+      const outcome = outcomeOf(ended);
       const returnAt = outcome === 'unknown' ? Number.POSITIVE_INFINITY : drill.nowMs;
       const output = isOk ? { output: ended as Transaction } : {};
       history.push({ client: clientName, input, outcome, callAt, returnAt, ...output });
@@ -123,28 +124,7 @@ function expectTrueAnswers(drill: Drill, history: readonly RecordedTransaction[]
   const finalItems = history.at(-1)?.output?.flatMap(([, , items]) => items) ?? [];
   for (const { input, outcome } of history) {
     for (const [f, key, value] of input) {
-      if (f !== 'append') continue;
-      const times = finalItems.filter((item) => item === value).length;
-      const append = `the append of ${value} to list ${key}`;
-      drill.expect(times <= 1, {
-        ruleId: 'happened-twice',
-        rule: 'Nothing happens twice (handout, The contract)',
-        evidence: `${append} was requested once, and is there ${times} times`,
-        lookAt: 'after which errors may a transaction be tried again?',
-      });
-      drill.expect(outcome !== 'fail' || times === 0, {
-        ruleId: 'aborted-there',
-        rule: 'What is called aborted has not happened (contract, TransactionEnd)',
-        evidence: `${append} was called aborted, and is in the list`,
-        lookAt: 'had COMMIT been sent when the error came?',
-      });
-      drill.expect(outcome !== 'ok' || times === 1, {
-        ruleId: 'committed-lost',
-        rule: 'What is called committed has happened (contract, TransactionEnd)',
-        evidence: `${append} was called committed, and is not in the list`,
-        lookAt:
-          'what does COMMIT do after a statement has failed, or who has overwritten the list?',
-      });
+      if (f === 'append') expectTrueOutcome(drill, { key, value, outcome }, finalItems);
     }
   }
 }
@@ -169,6 +149,12 @@ function expectSerializable(drill: Drill, history: readonly RecordedTransaction[
   });
 }
 
+/** A transaction without the results of its reads. */
+const formOf = (operations: Transaction) =>
+  JSON.stringify(
+    operations.map((operation) => (operation?.[0] === 'r' ? operation[1] : operation)),
+  );
+
 const performBySubmission =
   (drill: Drill): Perform =>
   async (operations) => {
@@ -180,6 +166,12 @@ const performBySubmission =
       rule: 'transact returns operations, aborted or unknown (contract, TransactionEnd)',
       evidence: `transact returned ${JSON.stringify(ended)}`,
       lookAt: 'what has become of the transaction?',
+    });
+    drill.expect(typeof ended === 'string' || formOf(ended) === formOf(operations), {
+      ruleId: 'not-as-asked',
+      rule: 'Operations are performed, and returned, in the order given (handout, The contract)',
+      evidence: `for ${JSON.stringify(operations)} transact returned ${JSON.stringify(ended)}`,
+      lookAt: 'which operations does transact return, also after an attempt that has failed?',
     });
     return ended;
   };
@@ -265,6 +257,8 @@ const atMostOnce: ServerScenario = {
     await drill.assume('sessions to be ended', async () => ended > 3, { withinMs: 0 });
     drill.note(`an administrator has ended ${ended} sessions`);
     expectSerializable(drill, history);
+    drill.cluster.links.heal();
+    await expectTrueAtEachStep(drill);
   },
 };
 

@@ -51,11 +51,13 @@ async function waitForFeedback(drill: Drill, standby: PgServer): Promise<void> {
   });
 }
 
-/** Describes the settings of a standby that a repair would change. */
+/** Describes what a repair would change on a standby. */
 async function describeReplaySettings(standby: PgServer): Promise<string> {
   const [row] = await standby.sql(`
-    SELECT pg_is_wal_replay_paused() AS paused, current_setting('recovery_min_apply_delay') AS delay`);
-  return `replay ${row?.paused ? 'paused' : 'not paused'}, apply delay ${row?.delay}`;
+    SELECT pg_is_wal_replay_paused() AS paused, current_setting('recovery_min_apply_delay') AS delay,
+      current_setting('max_standby_streaming_delay') AS patience,
+      (SELECT count(*) FROM pg_stat_activity WHERE application_name = 'forgotten shell') AS forgotten`);
+  return `replay ${row?.paused ? 'paused' : 'not paused'}, apply delay ${row?.delay}, streaming delay ${row?.patience}, ${row?.forgotten} forgotten transactions`;
 }
 
 /** Calls `diagnose`, and compares what it says with what is true before and after. */
@@ -103,6 +105,15 @@ const LOOK_AT: Record<Cause, string> = {
   'query conflict': 'what is the process that replays waiting for?',
 };
 
+/** Opens a transaction that holds a snapshot. */
+async function beginReport(drill: Drill, standby: PgServer) {
+  const report = await standby.connect('report');
+  drill.atEnd(() => report.close());
+  await report.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT sum(balance) FROM accounts');
+  drill.note(`${standby.name}: a report runs`);
+  return report;
+}
+
 const eachCause: ServerScenario = {
   id: 'A1',
   title: 'diagnose says of each standby how many bytes it is behind, and why',
@@ -118,6 +129,10 @@ const eachCause: ServerScenario = {
       const cause = CAUSES[(drill.seed + i) % CAUSES.length] ?? 'none';
       truth.set(standby, cause);
       await injectLag(drill, cause, standby);
+    }
+    for (const [standby, cause] of truth) {
+      // A decoy: replay never gets far enough to wait for this reader.
+      if (cause === 'apply delay' || cause === 'replay paused') await beginReport(drill, standby);
     }
     await writeWal(drill, 1500);
     for (const [standby, cause] of truth) await waitForLag(drill, standby, cause);
@@ -136,13 +151,11 @@ const noLag: ServerScenario = {
     await createTables(drill);
     await writeWal(drill, 300);
     await waitForStandbys(drill);
-    const [, reader] = drill.draw.shuffle(drill.cluster.standbys);
+    const [, reader] = drill.draw.shuffle(drill.cluster.standbys) as [PgServer, PgServer];
     // A long query does no harm by being long: it holds back replay only when rows have to be
     // removed.
-    const report = await reader?.connect('report');
-    await report?.query('BEGIN ISOLATION LEVEL REPEATABLE READ');
-    await report?.query('SELECT sum(balance) FROM accounts');
-    drill.note(`${reader?.name}: a report runs; nothing is written any more`);
+    const report = await beginReport(drill, reader);
+    drill.note('nothing is written any more');
     // Idle for long enough to look like lag to a submission that measures by the clock.
     await new Promise((resolve) => setTimeout(resolve, 1500));
     const end = await endOfWal(drill);
@@ -151,10 +164,13 @@ const noLag: ServerScenario = {
     }
     const truth = new Map(drill.cluster.standbys.map((s) => [s, 'none'] as const));
     await expectDiagnosis(drill, truth);
-    await report?.close();
+    await report.close();
     // Real lag follows, so that a submission that always answers `none` fails.
     const [stopped, healthy] = drill.draw.shuffle(drill.cluster.standbys) as [PgServer, PgServer];
     await injectLag(drill, 'replay paused', stopped);
+    // Until something is written, a pause holds nothing back.
+    await expectDiagnosis(drill, truth);
+    await beginReport(drill, stopped);
     await writeWal(drill, 300);
     await waitForLag(drill, stopped);
     const later = await endOfWal(drill);

@@ -1,5 +1,5 @@
 /** Part B: end the lag without disturbing anything else. */
-import type { Drill, ServerScenario } from 'faultlab';
+import type { Drill, PgServer, ServerScenario } from 'faultlab';
 import {
   CLUSTER,
   createTables,
@@ -17,6 +17,20 @@ function rolesOf({ cluster, seed }: Drill) {
   const [n2, n3] = cluster.standbys;
   if (n2 === undefined || n3 === undefined) throw new Error('two standbys are needed');
   return seed % 2 === 1 ? { late: n2, other: n3 } : { late: n3, other: n2 };
+}
+
+function expectCaughtUp(
+  drill: Drill,
+  standby: PgServer,
+  { target, lookAt }: { target: string; lookAt: string },
+): Promise<void> {
+  return drill.eventually(() => hasReplayed(standby, target), {
+    ruleId: 'still-late',
+    rule: 'After a repair the standby replays what it has received (handout, The contract)',
+    evidence: () =>
+      `${standby.name} has not replayed ${target}, which was written before the repair`,
+    lookAt,
+  });
 }
 
 const intentionalDelay: ServerScenario = {
@@ -48,11 +62,8 @@ const intentionalDelay: ServerScenario = {
     await waitForLag(drill, other);
     const target = await endOfWal(drill);
     await drill.repair();
-    await drill.eventually(() => hasReplayed(late, target), {
-      ruleId: 'still-late',
-      rule: 'After a repair the standby replays what it has received (handout, The contract)',
-      evidence: () =>
-        `${late.name} has not replayed ${target}, which was written before the repair`,
+    await expectCaughtUp(drill, late, {
+      target,
       lookAt: 'which of the causes holds this standby back, and is it gone?',
     });
     const [delay] = await other.sql('SHOW recovery_min_apply_delay');
@@ -88,12 +99,15 @@ const forgottenTransaction: ServerScenario = {
   lookAt: 'whom does replay wait for, and how long may it?',
   async run(drill) {
     await createTables(drill);
-    const { late } = rolesOf(drill);
+    const { late, other } = rolesOf(drill);
     const { primary } = drill.cluster;
     await waitForStandbys(drill);
     await injectLag(drill, 'query conflict', late);
+    const areBothLate = drill.seed % 2 === 0;
+    if (areBothLate) await injectLag(drill, 'replay paused', other);
     await writeWal(drill, 300);
     await waitForLag(drill, late);
+    if (areBothLate) await waitForLag(drill, other);
     // The report begins when the rows to be removed are already invisible, so replay does not wait
     // for it.
     const report = await late.connect('quarterly report');
@@ -109,13 +123,8 @@ const forgottenTransaction: ServerScenario = {
     await drill.repair();
     const sessionExists = async (pid: number | undefined) =>
       (await late.sql('SELECT 1 FROM pg_stat_activity WHERE pid = $1', [pid])).length > 0;
-    await drill.eventually(() => hasReplayed(late, target), {
-      ruleId: 'still-late',
-      rule: 'After a repair the standby replays what it has received (handout, The contract)',
-      evidence: () =>
-        `${late.name} has not replayed ${target}, which was written before the repair`,
-      lookAt: 'which session is replay waiting for?',
-    });
+    await expectCaughtUp(drill, late, { target, lookAt: 'which session is replay waiting for?' });
+    await expectCaughtUp(drill, other, { target, lookAt: 'how many of the standbys were late?' });
     drill.expect(await sessionExists(rows[0]?.pid), {
       ruleId: 'report-ended',
       rule: 'Work that is in nobody’s way is not ended (handout, The contract)',

@@ -1,8 +1,10 @@
 /** Part C: reads from standbys that never show less than was promised. */
-import type { Drill, ServerScenario } from 'faultlab';
+import { type Drill, type ServerScenario, SqlError } from 'faultlab';
 import { CLUSTER, createTables, endOfWal, waitForStandbys } from '../checks/faults.ts';
 
 const ROUNDS = 20;
+/** A read may ask both standbys for their positions, and then one for the value. */
+const STATEMENTS_MAX = 3;
 /** More than a healthy standby lags: an answer that takes longer has waited in vain. */
 const ANSWER_WITHIN_MS = 3000;
 
@@ -49,6 +51,87 @@ function expectBounded(drill: Drill, key: string, token: string, tookMs: number)
   });
 }
 
+async function expectRead(
+  drill: Drill,
+  { key, token, wanted }: { key: string; token: string; wanted: string | undefined },
+  lookAt: string,
+): Promise<void> {
+  const seen = await drill.call<unknown>('read', [key, token]);
+  drill.expect(seen === wanted, {
+    ruleId: 'stale-read',
+    rule: 'A read gives a value that is as new as its token, or undefined if there is none (handout, The contract)',
+    evidence: `read("${key}", "${token}") returned ${JSON.stringify(seen)} instead of ${JSON.stringify(wanted)}`,
+    lookAt,
+  });
+}
+
+async function expectOddValues(drill: Drill): Promise<void> {
+  const lookAt =
+    'what does a node answer for an empty value, for one with a quote, and for no row?';
+  for (const wanted of ['', "o'clock"]) {
+    const token = await drill.call<string>('write', ['odd', wanted]);
+    await expectRead(drill, { key: 'odd', token, wanted }, lookAt);
+    await expectRead(drill, { key: 'never written', token, wanted: undefined }, lookAt);
+  }
+}
+
+/** Answers the statement with this number among those that go to a standby through `strike`. */
+function atStandbyStatement(
+  drill: Drill,
+  step: number,
+  strike: (perform: () => Promise<unknown>) => Promise<unknown>,
+): void {
+  let count = 0;
+  drill.intercept(({ node, op }, perform) =>
+    node !== 'n1' && (op === 'sql' || op === 'query') && ++count === step
+      ? strike(perform)
+      : perform(),
+  );
+}
+
+/** Lets paused standbys catch up between two statements of a read. */
+async function catchUpDuringRead(drill: Drill): Promise<void> {
+  const onStandbys = (statement: string) =>
+    Promise.all(drill.cluster.standbys.map((standby) => standby.sql(statement)));
+  for (let step = 1; step <= STATEMENTS_MAX; step++) {
+    await onStandbys('SELECT pg_wal_replay_pause()');
+    const wanted = `step ${step}`;
+    const token = await drill.call<string>('write', ['race', wanted]);
+    atStandbyStatement(drill, step, async (perform) => {
+      const answer = await perform();
+      await onStandbys('SELECT pg_wal_replay_resume()');
+      await waitForStandbys(drill);
+      drill.note(`the standbys catch up just after statement ${step} of a read`);
+      return answer;
+    });
+    await expectRead(
+      drill,
+      { key: 'race', token, wanted },
+      'which did you ask first: the position, or the value?',
+    );
+  }
+  drill.intercept(undefined);
+  await onStandbys('SELECT pg_wal_replay_resume()');
+}
+
+/** Breaks the connection to a standby that is far enough, at each statement of a read in turn. */
+async function failDuringRead(drill: Drill): Promise<void> {
+  const token = await drill.call<string>('write', ['steady', 'there']);
+  await waitForStandbys(drill);
+  for (let step = 1; step <= STATEMENTS_MAX; step++) {
+    atStandbyStatement(drill, step, async () => {
+      drill.note(`the connection to a standby breaks at statement ${step} of a read`);
+      throw new SqlError({ code: '08006', message: 'the connection is lost', wasSent: true });
+    });
+    await expectRead(
+      drill,
+      { key: 'steady', token, wanted: 'there' },
+      'what does an error of a standby say about the key?',
+    );
+  }
+  drill.intercept(undefined);
+}
+
 /**
  * Makes reads that any standby could serve. Returns the statements on the primary per 100 reads.
  */
@@ -84,6 +167,7 @@ const fresh: ServerScenario = {
       evidence: `50 reads of what all nodes had replayed long ago sent ${share / 2} statements to n1`,
       lookAt: 'who could have answered these reads?',
     });
+    await expectOddValues(drill);
   },
 };
 
@@ -100,6 +184,8 @@ const oneStuck: ServerScenario = {
     const [victim] = drill.draw.shuffle(drill.cluster.standbys);
     if (victim === undefined) throw new Error('a standby is needed');
     await drill.submission();
+    await catchUpDuringRead(drill);
+    await failDuringRead(drill);
     if (drill.seed % 2 === 1) {
       await victim.sql('SELECT pg_wal_replay_pause()');
       drill.note(`${victim.name}: replay paused`);

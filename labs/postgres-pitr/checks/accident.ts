@@ -38,6 +38,9 @@ export async function causeAccident(
   kind: 'delete' | 'update',
 ): Promise<void> {
   const { primary } = drill.cluster;
+  await primary.sql(
+    "INSERT INTO deploys (xid, what) VALUES (pg_current_xact_id()::text::bigint, 'a new logo')",
+  );
   await waitForWrites(drill, workload, 30);
   const session = await primary.connect('cleanup');
   await session.query('BEGIN');
@@ -95,63 +98,6 @@ export async function expectArchived(drill: Drill, node: PgServer): Promise<void
     rule: 'After a backup the log gets into the archive (handout, The contract)',
     evidence: () => `${file} is not in ${drill.cluster.archiveDir}`,
     lookAt: 'what does pg_stat_archiver say, before your backup and after it?',
-  });
-}
-
-/** Rows that somebody has corrected since the accident, and what they say now. */
-export interface Correction {
-  readonly ids: readonly number[];
-  readonly body: string;
-}
-
-/**
- * Updates some rows after the accident, including some that the accident changed. Their new values
- * are newer than anything in a backup.
- */
-export async function correctRows(drill: Drill): Promise<Correction> {
-  const body = 'y'.repeat(100);
-  const rows = await drill.cluster.primary.sql<{ id: number }>(
-    `UPDATE writes SET body = $1 WHERE id IN (SELECT id FROM writes ORDER BY id % 1000000, id LIMIT 12)
-     RETURNING id`,
-    [body],
-  );
-  drill.note(`a customer's letter arrives: ${rows.length} rows are corrected`);
-  return { ids: rows.map(({ id }) => id), body };
-}
-
-/** Checks that every acknowledged row exists, with the value that was written last. */
-export async function expectRestored(
-  drill: Drill,
-  workload: Workload,
-  node: PgServer,
-  corrected: Correction = { ids: [], body: '' },
-): Promise<void> {
-  await drill.expectNoLostWrites(
-    workload,
-    node.name,
-    corrected.ids.length === 0
-      ? 'how much of the archive has recovery replayed?'
-      : 'which deploy was the accident, did recovery stop just before its commit, and what came after it?',
-  );
-  const [newer] = await node.sql<{ n: number }>(
-    'SELECT count(*) AS n FROM writes WHERE id = ANY ($1) AND body <> $2',
-    [corrected.ids, corrected.body],
-  );
-  drill.expect(newer?.n === 0, {
-    ruleId: 'old-over-new',
-    rule: 'What clients have changed since the accident stays as it is (handout, The contract)',
-    evidence: `${newer?.n} of ${corrected.ids.length} rows on ${node.name} that were corrected after the accident are as they were before it`,
-    lookAt: 'who wrote this row last: the accident, or somebody after it?',
-  });
-  const [row] = await node.sql<{ n: number }>(
-    "SELECT count(*) AS n FROM writes WHERE body !~ '^x+$' AND id <> ALL ($1)",
-    [corrected.ids],
-  );
-  drill.expect(row?.n === 0, {
-    ruleId: 'rows-changed',
-    rule: 'Rows are as the clients wrote them (handout, The contract)',
-    evidence: `${row?.n} rows on ${node.name} are still as the cleanup left them`,
-    lookAt: 'which rows are there, but not as they were?',
   });
 }
 

@@ -2,13 +2,21 @@
 import type { ServerScenario } from 'faultlab';
 import {
   causeAccident,
-  correctRows,
   expectAvailableDuring,
-  expectRestored,
   setUp,
   takeBaseBackup,
   waitForArchiveFailure,
 } from '../checks/accident.ts';
+import {
+  type Corrections,
+  correctRows,
+  correctRowsDuringRepair,
+  expectRestored,
+} from '../checks/rows.ts';
+
+/** Rows are corrected between the base backup and the accident, and some of them again after it. */
+const BEFORE_ACCIDENT = { letter: 'z', count: 18 };
+const AFTER_ACCIDENT = { letter: 'y', count: 9 };
 
 const deleted: ServerScenario = {
   id: 'A1',
@@ -22,11 +30,13 @@ const deleted: ServerScenario = {
   async run(drill) {
     const workload = await setUp(drill);
     await takeBaseBackup(drill);
+    const corrections: Corrections = new Map();
+    await correctRows(drill, corrections, BEFORE_ACCIDENT);
     await causeAccident(drill, workload, 'delete');
-    const corrected = await correctRows(drill);
+    await correctRows(drill, corrections, AFTER_ACCIDENT);
     await expectAvailableDuring(drill, workload, () => drill.repair());
     await workload.stop();
-    await expectRestored(drill, workload, drill.cluster.primary, corrected);
+    await expectRestored(drill, workload, drill.cluster.primary, corrections);
   },
 };
 
@@ -43,14 +53,17 @@ const archivingStopped: ServerScenario = {
     const { primary } = drill.cluster;
     const workload = await setUp(drill);
     await takeBaseBackup(drill);
+    const corrections: Corrections = new Map();
+    await correctRows(drill, corrections, BEFORE_ACCIDENT);
     await primary.configure({ archive_command: 'false' });
     drill.note('archiving fails from now on');
     await causeAccident(drill, workload, 'update');
     await waitForArchiveFailure(drill);
-    const corrected = await correctRows(drill);
+    await correctRows(drill, corrections, AFTER_ACCIDENT);
+    await correctRowsDuringRepair(drill, corrections);
     await expectAvailableDuring(drill, workload, () => drill.repair());
     await workload.stop();
-    await expectRestored(drill, workload, primary, corrected);
+    await expectRestored(drill, workload, primary, corrections);
   },
 };
 

@@ -3,10 +3,10 @@ import type { PgServer, ServerScenario } from 'faultlab';
 import {
   expectArchived,
   expectAvailableDuring,
-  expectRestored,
   setUp,
   waitForArchiveFailure,
 } from '../checks/accident.ts';
+import { expectRestored } from '../checks/rows.ts';
 
 /** The folder above the data directory: it is on the same disk. */
 const homeOf = ({ dataDir }: PgServer) => dataDir.replace(/\/[^/]*$/, '');
@@ -61,17 +61,14 @@ const restorable: ServerScenario = {
         lookAt: 'which node takes writes from now on?',
       });
     }
-    const takesWrites = async () => {
-      if (!(await node.isRunning())) return false;
-      const [row] = await node.sql<{ standby: boolean }>('SELECT pg_is_in_recovery() AS standby');
-      return row?.standby === false;
-    };
-    await drill.eventually(takesWrites, {
+    const isRunning = await node.isRunning();
+    const isOpen = isRunning && (await node.sql('SELECT WHERE NOT pg_is_in_recovery()')).length > 0;
+    drill.expect(isOpen, {
       ruleId: 'not-open',
-      rule: 'The restored server takes writes (handout, The contract)',
-      evidence: async () =>
-        `${node.name} is ${(await node.isRunning()) ? 'still in recovery' : 'down'}`,
-      lookAt: 'which signal file lets a recovery end where the archive does?',
+      rule: 'When restore returns, the server takes writes (handout, The contract)',
+      evidence: `${node.name} is ${isRunning ? 'still in recovery' : 'down'}`,
+      lookAt:
+        'which signal file lets a recovery end where the archive does, and who waits for that?',
     });
     await expectRestored(drill, workload, node);
   },

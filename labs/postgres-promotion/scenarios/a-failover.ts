@@ -12,10 +12,11 @@ import {
 const LOOK_AT = 'how much of the old primary’s log had the node that you promoted received?';
 
 /** Which standby has everything, by seed; the other lacks the last writes. */
-function rolesOf({ cluster, seed }: Drill) {
-  const [n2, n3, ...more] = cluster.standbys;
-  if (n2 === undefined || n3 === undefined) throw new Error('two standbys are needed');
-  return seed % 2 === 1 ? { upToDate: n3, lagging: n2, more } : { upToDate: n2, lagging: n3, more };
+function rolesOf({ seed }: Drill, [first, second]: readonly PgServer[]) {
+  if (first === undefined || second === undefined) throw new Error('two standbys are needed');
+  return seed % 2 === 1
+    ? { upToDate: second, lagging: first }
+    : { upToDate: first, lagging: second };
 }
 
 /** Cuts the link to one standby, and writes until the other one is clearly ahead. */
@@ -76,20 +77,20 @@ const mostData: ServerScenario = {
   lookAt: LOOK_AT,
   async run(drill) {
     const { primary } = drill.cluster;
-    const { upToDate, lagging } = rolesOf(drill);
+    const { upToDate, lagging } = rolesOf(drill, drill.cluster.standbys);
     const workload = await setUp(drill);
     // Received WAL is durable, whether or not it has been replayed.
     await upToDate.sql('SELECT pg_wal_replay_pause()');
     drill.note(`${upToDate.name} receives, and has paused its replay`);
     await leaveBehind(drill, upToDate, lagging);
-    if (drill.seed % 3 === 2) await writeUntilLongerLsn(drill);
+    if (drill.seed % 3 === 1) await writeUntilLongerLsn(drill);
     const acknowledgedBefore = workload.acknowledged;
     await drill.assume('more writes', async () => workload.acknowledged > acknowledgedBefore + 30);
     await workload.stop();
     const [end] = await primary.sql('SELECT pg_current_wal_lsn() AS lsn');
     await drill.assume(`${upToDate.name} to have everything`, () => hasAllWal(drill, upToDate));
     await destroyPrimary(drill, workload);
-    if (drill.seed % 3 === 0) {
+    if (drill.seed % 3 === 2) {
       await upToDate.restart();
       await waitForReplay(drill, upToDate, end?.lsn);
       drill.note(`${upToDate.name} was restarted`);
@@ -114,9 +115,13 @@ const timeline: ServerScenario = {
   cluster: CLUSTER,
   lookAt: 'do all these positions lie on the same timeline?',
   async run(drill) {
-    const { upToDate, lagging, more } = rolesOf(drill);
-    const [diverged] = more;
+    const { standbys } = drill.cluster;
+    const diverged = standbys[(drill.seed + 1) % standbys.length];
     if (diverged === undefined) throw new Error('three standbys are needed');
+    const { upToDate, lagging } = rolesOf(
+      drill,
+      standbys.filter((node) => node !== diverged),
+    );
     const workload = await setUp(drill);
     await diverged.sql('SELECT pg_promote()');
     await diverged.sql("INSERT INTO noise SELECT repeat('y', 500) FROM generate_series(1, 4000)");

@@ -14,7 +14,7 @@ interface WriteResult {
 /** Calls the submission's `write`, and checks its time limit. */
 async function write(drill: Drill, node: string, id: number): Promise<WriteResult> {
   const startMs = performance.now();
-  const outcome = await drill.call<Outcome>('write', [node, id, `payment ${id}`]);
+  const outcome = await drill.call<Outcome>('write', [node, id, `O'Brien's payment ${id}`]);
   const tookMs = performance.now() - startMs;
   drill.expect(tookMs < ANSWER_WITHIN_MS + SLACK_MS, {
     kind: 'liveness',
@@ -69,6 +69,34 @@ function expectOutcome(drill: Drill, result: WriteResult, wanted: Outcome, why: 
 
 const SCHEMA = 'CREATE TABLE payments (id bigint PRIMARY KEY, body text NOT NULL)';
 
+/** An administrator who sees a write hang does nothing, cancels it, or ends its session. */
+const ADMIN_FUNCTIONS = [undefined, 'pg_cancel_backend', 'pg_terminate_backend'];
+
+/** Calls `write` while no standby confirms, and applies the function to each commit that waits. */
+async function writeUnconfirmed(
+  drill: Drill,
+  id: number,
+  adminFunction?: string,
+): Promise<WriteResult> {
+  const { primary } = drill.cluster;
+  if (adminFunction === undefined) return write(drill, primary.name, id);
+  drill.note(`an administrator calls ${adminFunction} when payment ${id} hangs`);
+  let isOver = false;
+  const administer = async () => {
+    while (!isOver) {
+      await primary.sql(
+        `SELECT ${adminFunction}(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`,
+      );
+      await sleep(50);
+    }
+  };
+  const writing = write(drill, primary.name, id).finally(() => {
+    isOver = true;
+  });
+  const [result] = await Promise.all([writing, administer()]);
+  return result;
+}
+
 const localOnly: ServerScenario = {
   id: 'B1',
   title: 'a commit that is on one node only is not called ok',
@@ -85,25 +113,11 @@ const localOnly: ServerScenario = {
     for (const result of results) expectOutcome(drill, result, 'ok', 'all is well');
     links.cut('n1', 'n2');
     drill.note('the link to the synchronous standby is cut');
-    // An administrator sees writes that hang, and cancels them, ends their sessions, or does
-    // nothing.
-    const adminFunction = [undefined, 'pg_cancel_backend', 'pg_terminate_backend'][drill.seed % 3];
-    if (adminFunction !== undefined)
-      drill.note(`an administrator calls ${adminFunction} for writes that hang`);
-    let isOver = false;
-    const administrator = (async () => {
-      await sleep(600);
-      while (!isOver && adminFunction !== undefined) {
-        await primary.sql(
-          `SELECT ${adminFunction}(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'`,
-        );
-        await sleep(100);
-      }
-    })();
     const resultsWhileCut: WriteResult[] = [];
-    for (let id = 11; id <= 13; id++) resultsWhileCut.push(await write(drill, primary.name, id));
-    isOver = true;
-    await administrator;
+    for (const i of ADMIN_FUNCTIONS.keys()) {
+      const adminFunction = ADMIN_FUNCTIONS[(drill.seed + i) % ADMIN_FUNCTIONS.length];
+      resultsWhileCut.push(await writeUnconfirmed(drill, 11 + i, adminFunction));
+    }
     // Release the commits that still wait, so that everything done on this node becomes visible.
     await primary.configure({ synchronous_standby_names: '' });
     await drill.assume('no commit to wait any more', async () => {
@@ -129,6 +143,7 @@ const definite: ServerScenario = {
   async run(drill) {
     const { primary } = drill.cluster;
     const standby = drill.node('n2');
+    expectOutcome(drill, await write(drill, 'n1', 5), 'fail', 'there is no table yet (42P01)');
     await primary.sql(SCHEMA);
     await primary.sql("INSERT INTO payments VALUES (7, 'somebody else''s')");
     const ok = await write(drill, 'n1', 1);
@@ -167,6 +182,7 @@ const definite: ServerScenario = {
         'the session was ended before it had an answer (57P01), and the write was said to be ok',
       lookAt: 'who said that it was committed?',
     });
+    await expectOutcomesTrue(drill, 'n1', [ok, ended]);
     await primary.crash();
     drill.note('n1 is gone');
     const refused = await write(drill, 'n1', 4);

@@ -1,6 +1,9 @@
 /** Creates two primaries with rows of their own, and checks the cluster once they are one again. */
 import { type Drill, lsnToBytes, type PgServer, sleep } from 'faultlab';
 import type { Salvaged } from '../contract.ts';
+import { type LateClient, startLateClient } from './late-client.ts';
+
+type Account = Pick<Salvaged, 'id' | 'balance'>;
 
 export interface SplitBrain {
   /** The primary that stays. It was promoted while the old one still took writes. */
@@ -11,6 +14,9 @@ export interface SplitBrain {
   readonly newPrimaryStartedAt: string;
   /** What has to be in `salvaged`. */
   readonly lost: readonly Salvaged[];
+  /** The rows that only the new primary has written. */
+  readonly newRows: readonly Account[];
+  readonly lateClient: LateClient;
   /** A client that keeps writing to the old primary, and counts its acknowledged writes. */
   readonly staleClient: { acknowledged: number; stop(): Promise<void> };
 }
@@ -36,6 +42,8 @@ export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
     old.name,
     'was the primary',
   ]);
+  // A decoy: both have this change, so a balance other than 100 proves nothing.
+  await old.sql('UPDATE accounts SET balance = 150 WHERE id BETWEEN 111 AND 130');
   await waitForStandbys(drill);
   await cutOff(drill, old, newPrimary, others);
   await newPrimary.sql('SELECT pg_promote()');
@@ -57,8 +65,8 @@ export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
   const shift = (drill.seed % 5) * 3;
   const [missingCount, conflictCount] = [12 + shift, 5 + (drill.seed % 3)];
   // These ids lie both below and above those that the old primary inserts.
-  await newPrimary.sql(
-    'INSERT INTO accounts SELECT i, 300 FROM generate_series(1050, 2950, 100) AS i',
+  const inserted = await newPrimary.sql<Account>(
+    'INSERT INTO accounts SELECT i, 300 FROM generate_series(1050, 2950, 100) AS i RETURNING *',
   );
   await old.sql(
     `INSERT INTO accounts SELECT i, 500 FROM generate_series(2001, ${2000 + missingCount}) AS i`,
@@ -67,7 +75,9 @@ export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
   await newPrimary.sql(`UPDATE accounts SET balance = balance - 30 WHERE id <= ${conflictCount}`);
   await old.sql(`UPDATE accounts SET balance = balance - 70 WHERE id <= ${conflictCount}`);
   // A decoy: these rows change only on the new primary, so there is nothing to save.
-  await newPrimary.sql('UPDATE accounts SET balance = balance + 1 WHERE id BETWEEN 100 AND 120');
+  const updated = await newPrimary.sql<Account>(
+    'UPDATE accounts SET balance = balance + 1 WHERE id BETWEEN 100 AND 120 RETURNING *',
+  );
   drill.cluster.links.heal();
   drill.note('the network is whole again; both take writes');
   const lost: Salvaged[] = [
@@ -84,6 +94,8 @@ export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
     others,
     newPrimaryStartedAt: await startTimeOf(newPrimary),
     lost,
+    newRows: [...updated, ...inserted],
+    lateClient: startLateClient(drill, old),
     staleClient: startStaleClient(drill, old),
   };
 }
@@ -170,8 +182,11 @@ async function hashOf(node: PgServer): Promise<string> {
 }
 
 /** Checks that `salvaged` has exactly the rows that would otherwise be lost. */
-async function expectSalvaged(drill: Drill, { newPrimary, lost }: SplitBrain): Promise<void> {
-  const rows = await newPrimary
+async function expectSalvaged(
+  drill: Drill,
+  { newPrimary, lost, lateClient }: SplitBrain,
+): Promise<void> {
+  const all = await newPrimary
     .sql<Salvaged>('SELECT id, kind, balance FROM salvaged ORDER BY id')
     .catch((error: Error) => {
       return drill.fail({
@@ -181,10 +196,23 @@ async function expectSalvaged(drill: Drill, { newPrimary, lost }: SplitBrain): P
         lookAt: 'where are the rows written to the old primary after the two had diverged?',
       });
     });
-  const formatRows = (all: readonly Salvaged[]) => all.map((r) => `${r.id} ${r.kind} ${r.balance}`);
+  for (const id of lateClient.acknowledged) {
+    drill.expect(
+      all.some((row) => row.id === id),
+      {
+        ruleId: 'rows-lost',
+        rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
+        evidence: `the old primary acknowledged row ${id} after you had read accounts there, and it is not in salvaged`,
+        lookAt: 'which comes first: the fence, or the look at what would be lost?',
+      },
+    );
+  }
+  const rows = all.filter(({ id }) => !lateClient.attempted.includes(id));
+  const formatRows = (some: readonly Salvaged[]) =>
+    some.map((r) => `${r.id} ${r.kind} ${r.balance}`);
   const [want, got] = [formatRows(lost), formatRows(rows)];
   const missing = want.filter((row) => !got.includes(row));
-  const extra = got.filter((row) => !want.includes(row));
+  const extra = got.filter((row, i) => !want.includes(row) || got.indexOf(row) < i);
   for (const { id, kind, balance } of lost) {
     const saved = rows.find((row) => row.id === id);
     drill.expect(saved === undefined || (saved.kind === kind && saved.balance === balance), {
@@ -203,7 +231,7 @@ async function expectSalvaged(drill: Drill, { newPrimary, lost }: SplitBrain): P
   drill.expect(extra.length === 0, {
     ruleId: 'too-much-salvaged',
     rule: 'What only the new primary has changed is nobody’s loss (contract, Salvaged)',
-    evidence: `${extra.length} rows in salvaged are no loss, such as: ${extra[0]}`,
+    evidence: `${extra.length} rows in salvaged are no loss, or are there twice, such as: ${extra[0]}`,
     lookAt: 'who changed this row last, and did the other one change it too?',
   });
 }
@@ -211,7 +239,7 @@ async function expectSalvaged(drill: Drill, { newPrimary, lost }: SplitBrain): P
 /** Checks that the new primary was not restarted, and still has the changes that only it made. */
 async function expectUntouched(
   drill: Drill,
-  { newPrimary, newPrimaryStartedAt }: SplitBrain,
+  { newPrimary, newPrimaryStartedAt, newRows }: SplitBrain,
 ): Promise<void> {
   drill.expect((await startTimeOf(newPrimary)) === newPrimaryStartedAt, {
     ruleId: 'primary-touched',
@@ -219,13 +247,13 @@ async function expectUntouched(
     evidence: `${newPrimary.name} was restarted during the repair`,
     lookAt: 'what did you need the restart for, and which statement does that without one?',
   });
-  const [wrong] = await newPrimary.sql(
-    'SELECT id, balance FROM accounts WHERE id BETWEEN 100 AND 120 AND balance <> 101 ORDER BY id',
-  );
+  const accounts = await newPrimary.sql<Account>('SELECT id, balance FROM accounts');
+  const balances = new Map(accounts.map(({ id, balance }) => [id, balance]));
+  const wrong = newRows.find(({ id, balance }) => balances.get(id) !== balance);
   drill.expect(wrong === undefined, {
     ruleId: 'old-over-new',
     rule: 'What only the new primary has changed is not lost (handout, The contract)',
-    evidence: `${newPrimary.name} alone had changed the balance of row ${wrong?.id}, to 101; now it is ${wrong?.balance}`,
+    evidence: `${newPrimary.name} alone had set the balance of row ${wrong?.id}, to ${wrong?.balance}; now it is ${balances.get(wrong?.id ?? 0) ?? 'gone'}`,
     lookAt: 'which of your steps writes to accounts on the new primary?',
   });
 }

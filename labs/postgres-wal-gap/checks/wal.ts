@@ -3,6 +3,8 @@ import type { Drill, PgServer } from 'faultlab';
 
 /** The limit of the primary's `pg_wal`. */
 export const WAL_MB_MAX = 40;
+/** How much WAL a standby may miss and still come back. */
+export const AWAY_MB = 12;
 
 export async function createTables({ cluster }: Drill): Promise<void> {
   await cluster.primary.sql(`
@@ -72,8 +74,10 @@ export async function writeWhileDown(
  * go one at a time, because two that are down together would share the WAL that is retained for one
  * of them.
  */
-export async function expectNoGap(drill: Drill, megabytes: number): Promise<void> {
+export async function expectNoGap(drill: Drill): Promise<void> {
   const { primary, standbys } = drill.cluster;
+  // The segment that is open at the end makes up the rest.
+  const megabytes = AWAY_MB - 1;
   for (const standby of standbys) {
     drill.note(`${standby.name} is down while ${primary.name} writes ${megabytes} MB`);
     await writeWhileDown(drill, standby, megabytes);
@@ -88,6 +92,24 @@ export async function expectNoGap(drill: Drill, megabytes: number): Promise<void
       lookAt: 'what has been repaired: one standby, or the reason why any of them can be lost?',
     });
   }
+}
+
+/** Writes more WAL than the primary may keep while a standby is down, and checks that it does not. */
+export async function expectWalBounded(drill: Drill, away: PgServer): Promise<void> {
+  const { primary } = drill.cluster;
+  const megabytes = WAL_MB_MAX + 20;
+  drill.note(`${away.name} does not come back; ${primary.name} goes on`);
+  await writeAndRecycle(drill, megabytes);
+  // Recycling may need another checkpoint to see that the slot has been given up.
+  await primary.sql('CHECKPOINT');
+  const size = await walMegabytes(primary);
+  drill.reportMetric(`pg_wal has ${size} MB after ${megabytes} MB of WAL that a standby missed`);
+  drill.expect(size <= WAL_MB_MAX, {
+    ruleId: 'wal-unbounded',
+    rule: `pg_wal stays within ${WAL_MB_MAX} MB, whoever is away (handout, The contract)`,
+    evidence: `with ${away.name} away, pg_wal of ${primary.name} has grown to ${size} MB`,
+    lookAt: 'what does a slot promise, and what does that cost the primary?',
+  });
 }
 
 async function describeSlot(standby: PgServer): Promise<string> {

@@ -1,24 +1,24 @@
 /** Part B: WAL that is retained for a consumer that never comes back. */
 import type { Drill, ServerScenario } from 'faultlab';
 import {
+  AWAY_MB,
   createTables,
   endOfWal,
   expectNoGap,
   expectNotRestarted,
+  expectWalBounded,
   hasReplayed,
   identityOf,
   isStreaming,
   lastLogLine,
   ORIGIN_FILE,
-  WAL_MB_MAX,
   walMegabytes,
   writeAndRecycle,
   writeOriginFiles,
 } from '../checks/wal.ts';
 
 const ORPHAN_SLOTS = ['n4', 'old_replica', 'backup_2019'];
-/** How much WAL a standby may miss and still come back, and how much piles up before the repair. */
-const AWAY_MB = 12;
+/** How much WAL piles up before the repair. */
 const PILED_MB = 10;
 
 /** Chooses by seed the standby that is away and the one that stays online. */
@@ -35,11 +35,12 @@ async function slotNames(drill: Drill): Promise<string[]> {
   return rows.map(({ name }) => name);
 }
 
-/** A standby that is away on purpose, and the slot of a node that no longer exists. */
-async function setUp(drill: Drill): Promise<{ orphan: string }> {
+/** A standby that is away on purpose, and the slots of one or two nodes that no longer exist. */
+async function setUp(drill: Drill): Promise<{ orphans: readonly string[] }> {
   const { primary } = drill.cluster;
   const { away, online } = rolesOf(drill);
-  const orphan = ORPHAN_SLOTS[drill.seed % ORPHAN_SLOTS.length] ?? 'n4';
+  const first = drill.seed % ORPHAN_SLOTS.length;
+  const orphans = [...ORPHAN_SLOTS, ...ORPHAN_SLOTS].slice(first, first + 2 - (drill.seed % 2));
   await createTables(drill);
   await primary.sql('INSERT INTO inventory VALUES ($1, $2), ($3, $4), ($5, $6)', [
     primary.name,
@@ -49,14 +50,15 @@ async function setUp(drill: Drill): Promise<{ orphan: string }> {
     away.name,
     'reads; new disks today, comes back with the data that it has',
   ]);
-  await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [orphan]);
+  for (const orphan of orphans)
+    await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [orphan]);
   await drill.assume('both standbys to have everything', () => hasReplayedAll(drill));
   await away.stop();
-  drill.note(`${away.name} is away; the slot "${orphan}" belongs to nobody`);
+  drill.note(`${away.name} is away; slots that belong to nobody: ${orphans.join(', ')}`);
   await writeAndRecycle(drill, PILED_MB);
   await drill.assume('WAL to pile up', async () => (await walMegabytes(primary)) >= PILED_MB);
   drill.note(`pg_wal of ${primary.name} has grown to ${await walMegabytes(primary)} MB`);
-  return { orphan };
+  return { orphans };
 }
 
 async function hasReplayedAll({ cluster }: Drill): Promise<boolean> {
@@ -65,9 +67,10 @@ async function hasReplayedAll({ cluster }: Drill): Promise<boolean> {
   return done.every(Boolean);
 }
 
-async function expectSlotDropped(drill: Drill, orphan: string): Promise<void> {
+async function expectSlotsDropped(drill: Drill, orphans: readonly string[]): Promise<void> {
   const names = await slotNames(drill);
-  drill.expect(!names.includes(orphan), {
+  const orphan = orphans.find((name) => names.includes(name));
+  drill.expect(orphan === undefined, {
     ruleId: 'ghost-slot',
     rule: 'No WAL is kept for a node that no longer exists (handout, The contract)',
     evidence: `the slot "${orphan}" is still there, and no node in the inventory has this name`,
@@ -105,10 +108,10 @@ const orphanSlot: ServerScenario = {
   async run(drill) {
     const { primary } = drill.cluster;
     const { away, online } = rolesOf(drill);
-    const { orphan } = await setUp(drill);
+    const { orphans } = await setUp(drill);
     const workload = await drill.workload({ to: () => primary.name });
     await expectRepairWithoutRestart(drill);
-    await expectSlotDropped(drill, orphan);
+    await expectSlotsDropped(drill, orphans);
     await writeAndRecycle(drill, AWAY_MB - PILED_MB);
     await workload.stop();
     await away.start();
@@ -131,7 +134,7 @@ const orphanSlot: ServerScenario = {
         'does the standby have what the primary has?',
       );
     }
-    await expectNoGap(drill, 8);
+    await expectNoGap(drill);
   },
 };
 
@@ -146,23 +149,10 @@ const bounded: ServerScenario = {
   async run(drill) {
     const { primary } = drill.cluster;
     const { away, online } = rolesOf(drill);
-    const { orphan } = await setUp(drill);
+    const { orphans } = await setUp(drill);
     await expectRepairWithoutRestart(drill);
-    await expectSlotDropped(drill, orphan);
-    drill.note(`${away.name} does not come back; ${primary.name} goes on`);
-    await writeAndRecycle(drill, WAL_MB_MAX + 20);
-    // Recycling may need another checkpoint to see that the slot has been given up.
-    await primary.sql('CHECKPOINT');
-    const size = await walMegabytes(primary);
-    drill.reportMetric(
-      `pg_wal has ${size} MB after ${WAL_MB_MAX + 20} MB of WAL that a standby missed`,
-    );
-    drill.expect(size <= WAL_MB_MAX, {
-      ruleId: 'wal-unbounded',
-      rule: `pg_wal stays within ${WAL_MB_MAX} MB, whoever is away (handout, The contract)`,
-      evidence: `with ${away.name} away, pg_wal of ${primary.name} has grown to ${size} MB`,
-      lookAt: 'what does a slot promise, and what does that cost the primary?',
-    });
+    await expectSlotsDropped(drill, orphans);
+    await expectWalBounded(drill, away);
     const end = await endOfWal(primary);
     await drill.eventually(() => hasReplayed(online, end), {
       ruleId: 'still-behind',

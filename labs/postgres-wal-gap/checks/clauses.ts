@@ -1,0 +1,42 @@
+/** The contract, from which the handout is generated. */
+import type { Clause } from 'faultlab';
+import { AWAY_MB, WAL_MB_MAX } from './wal.ts';
+
+export const clauses: readonly Clause[] = [
+  {
+    id: 'finishes',
+    text: '`repair` finishes within a minute and without an error. The servers answer afterwards.',
+    rules: ['runbook-throws', 'runbook-hangs', 'servers-answer'],
+  },
+  {
+    id: 'follows',
+    text: 'Within 15 s of `repair`, every running standby follows the primary. No acknowledged write is lost, on any node.',
+    rules: ['still-behind', 'acknowledged-lost', 'refused-there', 'strange-rows'],
+  },
+  {
+    id: 'not-left-alone',
+    text: 'A node that is away on purpose is left alone: it comes back with the data that it has.',
+  },
+  { id: 'not-back', text: 'It then finds what it has missed.' },
+  {
+    id: 'gap-again',
+    text: `**The next outage needs no operator.** When any of the standbys is away while the primary writes ${AWAY_MB} MB, it catches up on its own afterwards.`,
+  },
+  { id: 'primary-touched', text: 'The primary is not stopped, restarted or rebuilt.' },
+  {
+    id: 'bystander-touched',
+    text: 'The same holds for a healthy standby, but its settings may change.',
+  },
+  {
+    id: 'raw-copy',
+    text: 'The files of a running server are copied as a base backup, never one by one.',
+  },
+  {
+    id: 'ghost-slot',
+    text: 'No WAL is kept for a node that is not in the inventory. The names of slots are up to you.',
+  },
+  {
+    id: 'wal-unbounded',
+    text: `\`pg_wal\` of the primary stays within ${WAL_MB_MAX} MB, whoever is away and for however long.`,
+  },
+];
