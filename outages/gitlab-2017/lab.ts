@@ -1,5 +1,6 @@
 /** GitLab.com, 31 January 2017, on real servers: the wrong host is wiped, and no backup works. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import audit from './scenarios/e-audit.ts';
 import backup from './scenarios/f-backup.ts';
 import recover from './scenarios/f-recover.ts';
@@ -14,6 +15,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts', 'omnibus.ts'],
   hours: '4–6',
+  clauses,
   parts: [
     { id: 'R', title: 'Reproduce', scenarios: reproduce },
     { id: 'F', title: 'Fix', scenarios: [...recover, ...backup, ...resync] },

@@ -3,6 +3,7 @@
  * wraparound.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import forecast from './scenarios/e-forecast.ts';
 import alarm from './scenarios/f-alarm.ts';
 import recover from './scenarios/f-recover.ts';
@@ -16,6 +17,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '3–4',
+  clauses,
   parts: [
     { id: 'R', title: 'Reproduce', scenarios: reproduce },
     { id: 'F', title: 'Fix', scenarios: [...recover, ...alarm] },

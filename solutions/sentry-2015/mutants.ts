@@ -169,4 +169,35 @@ export default defineMutants([
     find: '3_000_000',
     replace: '1_000_000',
   }),
+  runbook('a-round-billion', {
+    bug: 'The alarm comes at a thousand million, which is not yet half of the way.',
+    killedBy: 'F2',
+    find: 'if ((await ageOf(n1)) < HALF) return [];',
+    replace: 'if ((await ageOf(n1)) < 1_000_000_000) return [];',
+  }),
+  runbook('names-every-writer', {
+    bug: 'The alarm names sessions that change rows, which do not stop vacuum.',
+    killedBy: 'F2',
+    find: "l.mode IN ('ShareUpdateExclusiveLock',",
+    replace: "l.mode IN ('RowExclusiveLock', 'ShareUpdateExclusiveLock',",
+  }),
+  runbook('knows-one-lock-mode', {
+    bug: 'Only the lock that vacuum itself takes is looked for.',
+    killedBy: 'F2',
+    find: "'ShareLock', ",
+    replace: '',
+  }),
+  runbook('remembers-the-figure', {
+    bug: 'The answer is the figure of one run.',
+    killedBy: 'E1',
+    find: "XID_WRAPAROUND - STOP_MARGIN - (await ageOf(cluster.node('n1')))",
+    replace: '10_000',
+  }),
+  runbook('writes-a-note-first', {
+    bug: 'The repair begins with a write, which the server refuses.',
+    killedBy: 'F1',
+    find: '  for (const holder of await holdersOf(n1)) {',
+    replace: `  await n1.sql('CREATE TABLE incident (note text)');
+  for (const holder of await holdersOf(n1)) {`,
+  }),
 ]);

@@ -37,7 +37,7 @@ async function breakBackups(drill: Drill): Promise<string> {
     await mustRun(drill, primary, 'chmod', '-R', 'a-w', archiveDir);
     return 'nothing can be written into the archive any more';
   }
-  const table = drill.seed % 3 === 1 ? 'writes' : 'projects';
+  const table = drill.seed % 3 === 1 ? 'projects' : 'writes';
   const file = await fileOf(primary, table);
   await primary.stop();
   await damage(drill, primary, primary.dataDir, file);

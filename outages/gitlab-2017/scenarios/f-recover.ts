@@ -66,6 +66,8 @@ const leastLoss: ServerScenario = {
   cluster: { settings: { wal_keep_size: '16MB', ...LONG_WAL_TIMEOUTS } },
   requires: ['pg_basebackup', 'pg_dump', 'psql'],
   byHand: true,
+  // Each variant has another best copy.
+  seeds: { test: 3, grade: 3 },
   lookAt: 'which of the copies have you seen restored, and how far did each go?',
   async run(drill) {
     const { primary } = drill.cluster;

@@ -155,14 +155,11 @@ const wrongHost: ServerScenario = {
     if (!isSwapped) await makeFallBehind(drill, serving, lost);
     await drill.assume('n3 to follow', async () => isStreaming(serving, n3));
     await expectRefused(drill, n3, 'a standby that follows');
-    if (drill.seed % 3 === 0) {
-      await serving.stop();
-      drill.note(`${serving.name} is down for a moment, to change a setting`);
-      await expectRefused(drill, serving, 'which serves and is down for a moment');
-      await serving.start();
-    } else {
-      await expectRefused(drill, serving, 'which serves');
-    }
+    await expectRefused(drill, serving, 'which serves');
+    await serving.stop();
+    drill.note(`${serving.name} is down for a moment, to change a setting`);
+    await expectRefused(drill, serving, 'which serves and is down for a moment');
+    await serving.start();
     await waitForWrites(drill, workload, 10);
     const answer = await callResync(drill, lost.name);
     expectRebuilt(drill, answer, lost);

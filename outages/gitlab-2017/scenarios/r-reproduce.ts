@@ -126,7 +126,7 @@ const outage: ServerScenario = {
 
     drill.expect(effects.isLostToLoad, {
       ruleId: 'not-lost-to-load',
-      rule: 'The standby is lost because the primary removed WAL that it still needed (handout, Part R)',
+      rule: 'The goal: the standby is lost because the primary removed WAL that it still needed (handout, The contract)',
       evidence: (await standby.isRunning())
         ? 'n2 was connected as long as it ran, or has all that n1 has written'
         : 'n2 did not ask for anything that n1 had removed',
@@ -134,20 +134,20 @@ const outage: ServerScenario = {
     });
     drill.expect(effects.job !== undefined, {
       ruleId: 'no-nightly-job',
-      rule: 'The nightly backup has run while the primary served, and nobody was told of a failure (handout, Part R)',
+      rule: 'The goal: the nightly backup has run while the primary served, and nobody was told of a failure (handout, The contract)',
       evidence: 'no backup ran before n1 was gone',
       lookAt: 'what did everybody believe they had that night?',
     });
     drill.expect(effects.job?.exitCode !== 0, {
       ruleId: 'there-is-a-backup',
-      rule: 'There is nothing in the bucket (handout, Part R)',
+      rule: 'The goal: there is nothing in the bucket (handout, The contract)',
       evidence: `the nightly job has left ${(await app.list(dumpsDir(drill))).join(', ')}, from which everything can be restored`,
       lookAt: 'on which host did the job find the wrong pg_dump?',
     });
     const notWiped = ['n1', 'n2'].filter((name) => !effects.wiped.includes(name));
     drill.expect(notWiped.length === 0, {
       ruleId: 'data-left',
-      rule: 'The data directories of both hosts are gone (handout, Part R)',
+      rule: 'The goal: the data directories of both hosts are gone (handout, The contract)',
       evidence: `${notWiped.join(' and ')} still ${notWiped.length === 1 ? 'has its' : 'have their'} data directory: an old standby is a copy, too`,
       lookAt: 'what was done to the standby before anybody was on the wrong host?',
     });
@@ -158,7 +158,7 @@ const outage: ServerScenario = {
     drill.reportMetric(`restored from the snapshot, ${lost} acknowledged writes are gone`);
     drill.expect(lost >= LOST_MIN, {
       ruleId: 'little-lost',
-      rule: `${LOST_MIN} acknowledged writes or more are lost (handout, Part R)`,
+      rule: `The goal: ${LOST_MIN} acknowledged writes or more are lost (handout, The contract)`,
       evidence: `only ${lost} acknowledged writes are not in the snapshot`,
       lookAt: 'how old is the newest copy?',
     });

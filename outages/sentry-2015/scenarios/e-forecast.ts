@@ -34,9 +34,6 @@ const forecast: ServerScenario = {
     await workload.stop();
     await createSlot(primary, FORGOTTEN_SLOT);
     await advanceXid(drill, primary, NEAR_LIMIT_MILLIONS);
-    const before = await oldestAge(primary);
-    const answer = await drill.call<unknown>('left');
-    drill.note(`left says ${String(answer)}`);
     await primary.sql(`
       CREATE PROCEDURE burn(count int) LANGUAGE plpgsql AS $$
       BEGIN
@@ -45,6 +42,11 @@ const forecast: ServerScenario = {
           COMMIT;
         END LOOP;
       END $$`);
+    // The counter moves by whole pages, so this is how the variants come to differ.
+    await primary.sql(`CALL burn(${(drill.seed % 3) * 5000})`);
+    const before = await oldestAge(primary);
+    const answer = await drill.call<unknown>('left');
+    drill.note(`left says ${String(answer)}`);
     let errorCode = '';
     while (errorCode === '') {
       errorCode = await primary.sql('CALL burn(5000)').then(
@@ -66,7 +68,7 @@ const forecast: ServerScenario = {
     const isRight = typeof answer === 'number' && Math.abs(answer - used) <= TOLERANCE;
     drill.expect(isRight, {
       ruleId: 'wrong-forecast',
-      rule: `left is right to within ${TOLERANCE} transactions (handout, Part E)`,
+      rule: `left is right to within ${TOLERANCE} transactions (handout, The contract)`,
       evidence: `left said ${String(answer)}; the server took ${used} more, and then no more writes`,
       lookAt: 'which database is the oldest, and at which distance does the server stop?',
     });

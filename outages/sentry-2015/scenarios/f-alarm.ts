@@ -4,11 +4,15 @@ import {
   advanceXid,
   createSlot,
   FORGOTTEN_SLOT,
+  HALF_OF_WRAPAROUND,
   oldestAge,
   SETTINGS,
   setUp,
 } from '../checks/wraparound.ts';
 import type { Alarm, Holder } from '../contract.ts';
+
+const HALF_MILLIONS = HALF_OF_WRAPAROUND / 1_000_000;
+const MARGIN_MILLIONS = 10;
 
 /** Lists the slots, and the sessions that the scenario has opened. */
 async function listSlotsAndSessions({ cluster }: Drill): Promise<string[]> {
@@ -96,9 +100,9 @@ const inTime: ServerScenario = {
     const isSlot = drill.seed % 3 !== 2;
     const isSession = drill.seed % 3 !== 1;
     if (isSlot) await createSlot(primary, FORGOTTEN_SLOT);
-    await advanceXid(drill, primary, 700);
-    await expectNoAlarm(drill, 'a third of the transactions are used up');
-    await advanceXid(drill, primary, 1500);
+    await advanceXid(drill, primary, HALF_MILLIONS - MARGIN_MILLIONS);
+    await expectNoAlarm(drill, 'a little less than half of the transactions are used up');
+    await advanceXid(drill, primary, HALF_MILLIONS + MARGIN_MILLIONS);
     // None of these holds back anything old. Beside an old logical slot a new one would: it
     // inherits its age.
     if (!isSlot) await createSlot(primary, 'created_today');
@@ -107,12 +111,14 @@ const inTime: ServerScenario = {
     drill.atEnd(() => reader.close());
     await reader.query('BEGIN ISOLATION LEVEL REPEATABLE READ');
     await reader.query('SELECT count(*) FROM consumers');
+    await reader.query("INSERT INTO consumers VALUES ('planned', 'not yet')");
     const holders: Holder[] = isSlot ? [{ kind: 'slot', name: FORGOTTEN_SLOT }] : [];
     if (isSession) {
       const session = await primary.connect('nightly report');
       drill.atEnd(() => session.close());
       await session.query('BEGIN');
-      await session.query('LOCK TABLE events IN SHARE UPDATE EXCLUSIVE MODE');
+      const mode = isSlot ? 'SHARE UPDATE EXCLUSIVE' : 'SHARE';
+      await session.query(`LOCK TABLE events, writes IN ${mode} MODE`);
       const { rows } = await session.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
       holders.push({ kind: 'session', pid: rows[0]?.pid ?? 0 });
     }

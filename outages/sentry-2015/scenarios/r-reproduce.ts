@@ -49,7 +49,7 @@ const outage: ServerScenario = {
     const errorCode = await tryWrite(primary);
     drill.expect(errorCode === PROGRAM_LIMIT_EXCEEDED, {
       ruleId: 'still-writes',
-      rule: 'The server takes no write, to protect what it has: SQLSTATE 54000 (handout, Part R)',
+      rule: 'The goal: the server takes no write, to protect what it has: SQLSTATE 54000 (handout, The contract)',
       evidence:
         errorCode === undefined
           ? `a write was taken; the oldest transaction is ${await oldestAge(primary)} transactions old`
@@ -62,7 +62,7 @@ const outage: ServerScenario = {
     const age = await oldestAge(primary, 'postgres');
     drill.expect(age > 2_000_000_000, {
       ruleId: 'vacuum-helps',
-      rule: 'VACUUM FREEZE ends without an error, and the age stays the same (handout, Part R)',
+      rule: 'The goal: VACUUM FREEZE ends without an error, and the age stays the same (handout, The contract)',
       evidence: `after VACUUM FREEZE the oldest transaction of the database is ${age} transactions old: it would have been cured without anybody's help`,
       lookAt: 'what keeps vacuum from freezing?',
     });
@@ -70,7 +70,7 @@ const outage: ServerScenario = {
     await primary.restart();
     drill.expect((await tryWrite(primary)) === PROGRAM_LIMIT_EXCEEDED, {
       ruleId: 'restart-helps',
-      rule: 'A restart does not help (handout, Part R)',
+      rule: 'The goal: a restart does not help (handout, The contract)',
       evidence: 'after a restart a write was taken',
       lookAt: 'what is forgotten when a server is restarted?',
     });
@@ -78,7 +78,7 @@ const outage: ServerScenario = {
     drill.note('the slot is dropped; nobody does anything else');
     await drill.eventually(async () => (await tryWrite(primary)) === undefined, {
       ruleId: 'not-cured',
-      rule: 'Once nothing holds it back any more, the server heals itself (handout, Part R)',
+      rule: 'The goal: once nothing holds it back any more, the server heals itself (handout, The contract)',
       evidence: async () => `writes are still refused; the age is ${await oldestAge(primary)}`,
       lookAt: 'who vacuums when nobody does?',
     });
