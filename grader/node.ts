@@ -3,8 +3,8 @@
  *
  * A node is an ordinary class. The grader makes one instance of it per simulated process, calls its
  * methods, and delivers messages to the handlers it has registered. `setTimeout`, `setInterval`,
- * `Date.now()`, `performance.now()`, `Math.random()` and `console.log()` work as usual, but belong
- * to the simulation: time is virtual and one seed reproduces every run. What has no meaning
+ * `Date.now()`, `performance.now()`, `Math.random()`, `crypto.randomUUID()` and `console.log()`
+ * work as usual, but belong to the simulation: time is virtual and one seed reproduces every run. What has no meaning
  * inside a simulated process (files, sockets, `process`, `import()`) does not exist.
  *
  * One node runs one thing at a time, as JavaScript does: nothing else happens on this node until

@@ -93,6 +93,7 @@ async function showBug(ui: Ui, { lab, mutant, result, run }: Stage & { mutant: M
   const command = `${ui.command} view ${lab.slug} ${result.id} ${flags}`;
   await writePage(file, {
     replay: run,
+    statePicture: lab.statePicture?.(),
     title: result.title,
     lab: lab.title,
     scenario: result.id,

@@ -32,6 +32,7 @@ export const command = defineCommand({
       const file = resolve(options.out ?? pageFile(slug, scenario.id, seed));
       await writePage(file, {
         replay,
+        statePicture: lab.statePicture?.(),
         title: scenario.title,
         lab: lab.title,
         scenario: scenario.id,

@@ -9,6 +9,7 @@ import type { LegendEntry } from '../results/legend.ts';
 import { isSystemName, type SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Diagnoser } from '../trace/diagnosis.ts';
+import type { StatePicture } from '../trace/state-picture.ts';
 import type { Benchmark } from './benchmark.ts';
 import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
@@ -78,6 +79,8 @@ export interface SimulatedLab<C extends Contract = AnyContract>
   readonly diagnose?: Diagnoser;
   /** Explains the abbreviations of this lab's formatters. Labs that use this one inherit it. */
   readonly legend?: readonly LegendEntry[];
+  /** Creates the picture of the protocol's state for the page of one run. */
+  readonly statePicture?: () => StatePicture;
   /** Measures what a solution costs. `lab test` runs it once the whole lab passes. */
   readonly benchmark?: Benchmark<C>;
   /**

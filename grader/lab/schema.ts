@@ -182,6 +182,7 @@ const simulated = z.strictObject({
   outputFormatters: recordSchema.optional(),
   messageFormatters: recordSchema.optional(),
   diagnose: callback.optional(),
+  statePicture: callback.optional(),
   legend: z
     .array(
       z.strictObject({ pattern: z.instanceof(RegExp), text } satisfies FieldSchemas<LegendEntry>),

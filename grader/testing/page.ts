@@ -1,6 +1,7 @@
 /** A sample run with one of everything that the viewer draws, for its tests. */
 import type { TraceLine } from '../grading/replay.ts';
 import type { FaultCall, TraceEvent } from '../trace/event.ts';
+import type { StatePicture } from '../trace/state-picture.ts';
 import { TraceRecord } from '../trace/trace.ts';
 import type { RunPageOptions } from '../viewer/run/page.ts';
 
@@ -114,5 +115,23 @@ export function samplePage(): RunPageOptions {
     lab: 'A lab',
     scenario: 'A1',
     command: 'lab replay x A1 --seed 7',
+  };
+}
+
+/** A state picture of which nodes are up. The text of a node that is down looks like markup. */
+export function samplePicture(): StatePicture {
+  const texts = new Map<string, string>();
+  return {
+    update({ node = '', facts: { kind } }) {
+      if (kind !== 'boot' && kind !== 'restart' && kind !== 'crash') return false;
+      texts.set(node, kind === 'crash' ? '<b>down</b>' : 'up');
+      return true;
+    },
+    draw: () => ({
+      title: 'Nodes',
+      caption: '',
+      columns: ['state'],
+      rows: [...texts].map(([label, text]) => ({ label, cells: [{ text, style: 'solid' }] })),
+    }),
   };
 }

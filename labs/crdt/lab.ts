@@ -12,6 +12,7 @@ import { textChecker } from './checks/text.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
+import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { merging } from './scenarios/a-merging.ts';
 import { gossip } from './scenarios/b-gossip.ts';
@@ -57,6 +58,7 @@ export default defineLab({
   randomize: { names: ['r', 'g', 't', 's', 'j', 'l'], clocksApartMs: 60_000 },
   hours: '14–20',
   benchmark,
+  statePicture,
   messageFormatters,
   outputFormatters,
   explain,

@@ -9,6 +9,7 @@ import { groupOf, observeCrashes } from './checks/group.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
+import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { detector } from './scenarios/a-detector.ts';
 import { swim } from './scenarios/b-swim.ts';
@@ -32,6 +33,7 @@ export default defineLab({
   randomize: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
   hours: '10–16',
   benchmark,
+  statePicture,
   clauses,
   envelope,
   hunts,

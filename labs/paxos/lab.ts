@@ -13,6 +13,7 @@ import { wellFormed } from './checks/well-formed.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
+import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { acceptor } from './scenarios/a-acceptor.ts';
 import { singleDecree } from './scenarios/b-single-decree.ts';
@@ -35,6 +36,7 @@ export default defineLab({
   hours: '12–16',
   legend,
   benchmark,
+  statePicture,
   clauses: CLAUSES,
   envelope: ENVELOPE,
   hunts,

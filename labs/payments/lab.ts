@@ -5,6 +5,7 @@ import { envelope } from './checks/envelope.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
+import { statePicture } from './feedback/picture.ts';
 import { anyFaults, steps } from './scenarios/a-steps.ts';
 
 export default defineLab({
@@ -20,6 +21,7 @@ export default defineLab({
   envelope,
   invariants: () => [],
   benchmark,
+  statePicture,
   diagnose,
   messageFormatters,
   outputFormatters,

@@ -1,6 +1,7 @@
 /** Raft: the definition of the lab. */
 
 import { defineLab } from 'faultlab';
+import { raftPicture } from '../kit/raft-picture.ts';
 import { conformance } from './checks/conformance.ts';
 import { invariants } from './checks/invariants.ts';
 import { raft } from './checks/workload.ts';
@@ -29,6 +30,7 @@ export default defineLab({
   hours: '25–40',
   legend,
   benchmark,
+  statePicture: raftPicture,
   messageFormatters,
   prepare: raft,
   invariants,

@@ -7,6 +7,7 @@ import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
+import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { diskFaults } from './scenarios/a-disk-faults.ts';
 import { durability } from './scenarios/a-durability.ts';
@@ -35,6 +36,7 @@ export default defineLab({
   hours: '20–30',
   legend,
   benchmark,
+  statePicture,
   randomize: { names: ['s', 'n', 'c'], clocksApartMs: 60_000 },
   messageFormatters,
   invariants,

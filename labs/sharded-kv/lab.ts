@@ -8,6 +8,7 @@ import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
+import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { controller } from './scenarios/a-controller.ts';
 import { staticShards } from './scenarios/b-static-shards.ts';
@@ -53,6 +54,7 @@ export default defineLab({
   hours: '32–48',
   legend,
   benchmark,
+  statePicture,
   outputFormatters,
   // Only clients get random names, because the contract fixes the rest: `k1` … are the controllers,
   // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
 
 const BYTES_MAX = 200_000;
-const SIZE = { width: 1180, height: 620 };
+const SIZE = { width: 1280, height: 720 };
 
 interface Picture {
   readonly name: string;

@@ -1,9 +1,15 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
+import { entryFromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'payments.ts', find, replace });
 
 const variants: readonly Variant[] = [
+  {
+    name: 'independent',
+    what: 'Written from the handout alone: numbered slots in place of random keys, and hedged requests.',
+    edit: entryFromIndependent('payments.ts'),
+  },
   {
     name: 'backoff',
     what: 'The timeout doubles after each attempt, and the key is the shop and a counter.',

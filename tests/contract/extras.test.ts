@@ -1,4 +1,4 @@
-/** What a simulated lab offers beside its scenarios: a benchmark, and an example of own scenarios. */
+/** What a simulated lab offers beside its scenarios: a benchmark, a state picture, an example. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,10 +8,12 @@ import { referencesOf } from '../../cli/workspace/select.ts';
 import { startLab } from '../../cli/workspace/workspace.ts';
 import { runBenchmark } from '../../grader/grading/benchmark.ts';
 import { grade } from '../../grader/grading/grade.ts';
+import { replay } from '../../grader/grading/replay.ts';
 import { course } from '../../grader/lab/catalog.ts';
-import { isSimulated } from '../../grader/lab/lab.ts';
+import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
+import type { StatePicture } from '../../grader/trace/state-picture.ts';
 import { LONG } from './messages.ts';
 
 const labs = (await Promise.all(course.map(({ load }) => load()))).filter(isSimulated);
@@ -31,6 +33,21 @@ describe.each(labs)('$slug', (lab) => {
     });
   }
 
+  if (lab.statePicture !== undefined) {
+    test('the state picture follows the first scenario of each part', LONG, async () => {
+      const rowCounts: number[] = [];
+      for (const { id } of lab.parts.flatMap((part) => part.scenarios.slice(0, 1))) {
+        const { trace } = await replay({ ...reference, scenario: id, seed: 1 });
+        const picture = lab.statePicture?.();
+        for (const record of trace) picture?.update(record);
+        const { columns = [], rows = [] } = picture?.draw() ?? {};
+        expect(rows.filter(({ cells }) => cells.length > columns.length)).toEqual([]);
+        rowCounts.push(rows.filter(({ cells }) => cells.some((cell) => cell !== null)).length);
+      }
+      expect(Math.max(...rowCounts)).toBeGreaterThan(0);
+    });
+  }
+
   test('the reference passes the example of own scenarios', LONG, async () => {
     const root = mkdtempSync(join(tmpdir(), 'faultlab-own-'));
     onTestFinished(() => rmSync(root, { recursive: true }));
@@ -47,3 +64,44 @@ describe.each(labs)('$slug', (lab) => {
     expect((await grade({ ...options, submission, shrinkBudget: 0 })).verdict).toBe('failed');
   });
 });
+
+test.each(['raft', 'replicated-kv'])(
+  'the logs of %s are drawn with the entries that are applied',
+  LONG,
+  async (slug) => {
+    const lab = labs.find((candidate) => candidate.slug === slug);
+    if (lab?.statePicture === undefined) throw new Error(`${slug} has no state picture`);
+    let [comparedCount, unknownCount] = [0, 0];
+    // Part C is about crashes and changes of leaders.
+    for (const { id } of scenariosOf(lab).filter(({ id }) => /^C[1-8]$/.test(id))) {
+      const { trace } = await replay({
+        lab: slug,
+        submission: solutionFolder(slug),
+        scenario: id,
+        seed: 1,
+      });
+      const picture: StatePicture = lab.statePicture();
+      const applied = new Map<string, number | undefined>();
+      for (const record of trace) {
+        const { emitted } = record.facts;
+        if (emitted?.name === 'apply') {
+          const { index, term, epoch } = emitted.value as Record<string, number>;
+          applied.set(`${record.node} ${index}`, term ?? epoch);
+        }
+        if (!picture.update(record) || record.kind !== 'change') continue;
+        const { columns, rows } = picture.draw();
+        for (const [i, cell] of rows.find(({ label }) => label === record.node)?.cells.entries() ??
+          []) {
+          const term = applied.get(`${record.node} ${columns[i]}`);
+          if (cell?.style !== 'solid' || term === undefined) continue;
+          if (cell.text === '?') unknownCount++;
+          else if (cell.text !== String(term))
+            expect.fail(`${id}: ${record.node} has ${cell.text} at ${columns[i]}, not ${term}`);
+          comparedCount++;
+        }
+      }
+    }
+    expect(comparedCount).toBeGreaterThan(100);
+    expect(unknownCount / comparedCount).toBeLessThan(0.02);
+  },
+);

@@ -4,8 +4,11 @@ import type { DescribedOperation, Finding } from '../../results/report.ts';
 import { collapseRepeats, sanitize } from '../../results/sanitize.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { formatAnswer, formatBrief } from '../../trace/format.ts';
+import type { StatePicture } from '../../trace/state-picture.ts';
 import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
+import { blocksOf } from './close-up.ts';
 import type { PageEvent, PageFinding, PageOperation, RunPageData } from './data.ts';
+import { framesOf } from './frames.ts';
 
 /** Longer strings are truncated to keep the page small. */
 const TEXT_MAX = 240;
@@ -14,10 +17,11 @@ export interface RunPageOptions
   extends Pick<RunPageData, 'title' | 'lab' | 'scenario' | 'command'> {
   readonly replay: Replay;
   readonly shrunk?: string;
+  readonly statePicture?: StatePicture | undefined;
 }
 
 export function runPageData(options: RunPageOptions): RunPageData {
-  const { replay, title, lab, scenario, command, shrunk } = options;
+  const { replay, title, lab, scenario, command, shrunk, statePicture } = options;
   const { trace } = replay;
   const { finding, seed, verdict, chart } = replay.result;
   const activeNodes = new Set(trace.map(({ node }) => node));
@@ -26,14 +30,31 @@ export function runPageData(options: RunPageOptions): RunPageData {
   const events = eventsOf(trace, nodes);
   const head = { title, lab, scenario, seed, verdict, command };
   const optionalFields = { shrunk, ...(chart && { chart }) };
+  const framesUntil = (violation?: number) =>
+    statePicture && framesOf(statePicture, trace, violation);
   if (finding === undefined)
-    return { ...head, ...optionalFields, nodes, events, start: events.length - 1 };
+    return {
+      ...head,
+      ...optionalFields,
+      frames: framesUntil(),
+      nodes,
+      events,
+      start: events.length - 1,
+    };
   const atMs = roundToMicroseconds(violationAtMs(finding));
   const firstLaterIndex = events.findIndex((event) => event.atMs > atMs);
   const start = firstLaterIndex < 0 ? events.length : firstLaterIndex;
   const pageFinding = pageFindingOf(finding, trace, nodes, (i) => (i < start ? i : i + 1));
   events.splice(start, 0, { atMs, kind: 'fail', text: finding.rule });
-  return { ...head, ...optionalFields, finding: pageFinding, nodes, events, start };
+  return {
+    ...head,
+    ...optionalFields,
+    finding: pageFinding,
+    frames: framesUntil(start),
+    nodes,
+    events,
+    start,
+  };
 }
 
 function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEvent[] {
@@ -107,7 +128,7 @@ function pageFindingOf(
   pageIndexOf: (event: number) => number,
 ): PageFinding {
   const core = coreOf(finding, trace, nodes, pageIndexOf);
-  const { rule, evidence, lookAt, picture, story = [] } = finding;
+  const { rule, evidence, lookAt, picture = [], story = [] } = finding;
   const names = new Set(nodes);
   const mentionedNodes = [
     ...nodesMentionedIn(evidence, names),
@@ -121,7 +142,7 @@ function pageFindingOf(
     rule,
     evidence,
     lookAt,
-    ...(picture === undefined ? {} : { picture }),
+    closeUp: blocksOf(picture),
     story: story.map(({ atMs, text, event }) => {
       return {
         atMs: roundToMicroseconds(atMs),

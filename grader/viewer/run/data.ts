@@ -3,6 +3,7 @@
 import type { Chart } from '../../results/report.ts';
 import type { EventKind } from '../../trace/event.ts';
 import type { Arrival, Envelope } from '../../trace/format.ts';
+import type { Grid, GridRow } from '../../trace/state-picture.ts';
 
 export interface RunPageData {
   readonly title: string;
@@ -17,6 +18,8 @@ export interface RunPageData {
   readonly finding?: PageFinding;
   /** The measurements of the run, if it has any. */
   readonly chart?: Chart;
+  /** The lab's state picture, if it has one for this run. */
+  readonly frames?: PageFrames | undefined;
   readonly nodes: readonly string[];
   readonly events: readonly PageEvent[];
   /** Index of the event to begin with: where the rule broke, or the last one. */
@@ -27,7 +30,7 @@ export interface PageFinding {
   readonly rule: string;
   readonly evidence: string;
   readonly lookAt?: string;
-  readonly picture?: readonly string[];
+  readonly closeUp: readonly PageBlock[];
   /** The entries of the story, each with the index of its event if it has one. */
   readonly story: readonly {
     readonly atMs: number;
@@ -38,6 +41,26 @@ export interface PageFinding {
   readonly core: readonly PageOperation[];
   /** The indices of the nodes that the finding mentions. */
   readonly nodes: readonly number[];
+}
+
+/** A part of a finding's picture. */
+export type PageBlock =
+  | { readonly kind: 'drawing'; readonly text: string }
+  | {
+      readonly kind: 'timeline';
+      readonly title: string;
+      readonly entries: readonly { readonly time: string; readonly text: string }[];
+    };
+
+/** The grids of a state picture. A frame holds from its event on, and names its parts by index. */
+export interface PageFrames {
+  readonly frames: readonly {
+    readonly event: number;
+    readonly head: number;
+    readonly rows: readonly number[];
+  }[];
+  readonly heads: readonly Omit<Grid, 'rows'>[];
+  readonly rows: readonly GridRow[];
 }
 
 export interface PageOperation {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { samplePage } from '../../testing/page.ts';
+import { samplePage, samplePicture } from '../../testing/page.ts';
 import { embeddedDataOf } from '../shared/build-page.ts';
+import { blocksOf } from './close-up.ts';
 import { runPageData } from './convert.ts';
 import { buildRunPage } from './page.ts';
 
@@ -15,6 +16,46 @@ test('the page holds the run as data, and nothing of it as markup', async () => 
   expect(page).not.toContain('alert(1)');
   expect(page).not.toMatch(/https?:\/\/(?!www\.w3\.org)/);
   expect(page.length).toBeLessThan(60_000);
+});
+
+test('a timeline is unwrapped, and a drawing is left as it is', () => {
+  const picture = [
+    'a ──▶ b',
+    '',
+    'Steps of',
+    'n1:',
+    '   9.000 gets a reply at',
+    '         9.000 s',
+    '       ⋮ 3 more',
+    '  10.000 ends',
+  ];
+  expect(blocksOf(picture)).toEqual([
+    { kind: 'drawing', text: 'a ──▶ b' },
+    {
+      kind: 'timeline',
+      title: 'Steps of n1',
+      entries: [
+        { time: '9.000', text: 'gets a reply at 9.000 s' },
+        { time: '⋮', text: '3 more' },
+        { time: '10.000', text: 'ends' },
+      ],
+    },
+  ]);
+});
+
+test('a state picture has a frame for each change, and is dropped if it throws', () => {
+  const { frames: page, events } = runPageData({ ...options, statePicture: samplePicture() });
+  expect(page?.frames.map(({ event }) => events[event]?.kind)).toEqual([
+    'boot',
+    'boot',
+    'boot',
+    'crash',
+    'restart',
+  ]);
+  // n1 is up again in the last frame, so that row is stored once.
+  expect(page?.rows).toHaveLength(4);
+  const statePicture = { ...samplePicture(), draw: () => JSON.parse('') };
+  expect(runPageData({ ...options, statePicture }).frames).toBeUndefined();
 });
 
 test('a node that never booted has no lane', () => {

@@ -11,7 +11,7 @@ export const clauses: readonly SimulatedClause<PaymentsContract>[] = [
   },
   {
     id: 'completion',
-    text: `\`pay\` never rejects, and resolves within ${COMPLETION_MS / 1000} s after the faults are over.`,
+    text: `\`pay\` never rejects, and resolves within ${COMPLETION_MS / 1000} s once there are no more faults.`,
     afterRecovery: (cluster) => auditOf(cluster).close(),
   },
 ];

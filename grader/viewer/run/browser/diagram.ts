@@ -39,8 +39,8 @@ export interface DiagramState {
 const ROUTINE_KINDS = new Set(['timer', 'disk', 'send', 'deliver', 'change', 'boot']);
 /** These bands are drawn beside the lane instead of on it. */
 const SIDE_BANDS = new Set(['cut', 'side', 'clock']);
-/** The offset from the top edge for the label of a band that starts above the viewport. */
-const EDGE_PX: Readonly<Record<string, number>> = { cut: 12, side: 12, clock: 24, paused: 24 };
+const LABEL_PX = 13;
+const LABEL_CHAR_PX = 6.1;
 const FULL_WIDTH_KINDS = new Set(['fault', 'note', 'fail']);
 
 export class Diagram {
@@ -171,7 +171,9 @@ export class Diagram {
       if (isNearViewport(operation)) this.#drawOperation(operation, y);
     for (let row = first; row < last; row++) this.#drawRow(row, y(row), { textX, width });
     for (const arrow of arrows) if (isNearViewport(arrow)) this.#drawArrow(arrow, y);
-    for (const band of nearbyBands) this.#drawBandLabel(band, y, viewportTop);
+    const freeFromY = new Map<number, number>();
+    for (const band of nearbyBands.toSorted((a, b) => a.from - b.from))
+      this.#drawBandLabel(band, y, { viewportTop, freeFromY });
   }
 
   #drawBand({ lane, from, to, kind, term = 0 }: Band, y: (row: number) => number): void {
@@ -191,17 +193,23 @@ export class Diagram {
     }
   }
 
-  /** The label goes at the start of the band, or at the top edge if the band starts above it. */
-  #drawBandLabel(band: Band, y: (row: number) => number, viewportTop: number): void {
+  /**
+   * The label goes at the start of the band, or at the top edge if the band starts above it, and in
+   * any case below the previous label of its lane. `freeFromY` keeps that limit for each lane.
+   */
+  #drawBandLabel(
+    band: Band,
+    y: (row: number) => number,
+    { viewportTop, freeFromY }: { viewportTop: number; freeFromY: Map<number, number> },
+  ): void {
     const { lane, from, to, kind, label } = band;
     if (label === '' || !this.#state?.nodes.has(lane)) return;
     const begin = y(from) - (SIDE_BANDS.has(kind) ? 0 : ROW_PX / 2 - 2);
-    // Labels of one lane must not cover each other at the upper edge.
-    const below = EDGE_PX[kind] ?? 0;
-    const labelY = Math.max(begin, viewportTop + below);
+    const labelY = Math.max(begin, viewportTop, freeFromY.get(lane) ?? 0);
     // A band that has almost scrolled away leaves the top edge to the next one.
-    if (labelY > begin && labelY > y(to) - ROW_PX) return;
-    const charsLeft = Math.floor((this.#lanePx() - 4) / 5.6);
+    if (viewportTop > begin && labelY > y(to) - ROW_PX) return;
+    freeFromY.set(lane, labelY + LABEL_PX);
+    const charsLeft = Math.floor((this.#lanePx() - 6) / LABEL_CHAR_PX);
     const text = label.length > charsLeft ? shortLabel(band, charsLeft) : label;
     const group = appendSvg(this.#svg, 'g', { class: `label ${kind}` });
     appendSvg(group, 'text', { x: this.#x(lane), y: labelY }, text);

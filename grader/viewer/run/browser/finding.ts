@@ -14,11 +14,14 @@ export function findingView(data: RunPageData, goTo: (event: number) => void): H
     card.append(createElement('h2', '', label), createElement('div', 'value', ...value));
   if (finding === undefined) card.append(createElement('p', '', 'No rule was broken in this run.'));
   else {
-    const { rule, evidence, lookAt, picture, story, core } = finding;
+    const { rule, evidence, lookAt, closeUp, story, core } = finding;
     card.append(createElement('p', 'rule', ...ruleView(rule)));
     entry('Evidence', evidence);
     if (core.length > 0) card.append(coreChart(core, goTo));
-    if (picture !== undefined) card.append(createElement('pre', '', picture.join('\n')));
+    for (const block of closeUp) {
+      if (block.kind === 'drawing') card.append(createElement('pre', 'drawing', block.text));
+      else entry(block.title, timelineList(block.entries));
+    }
     if (story.length > 0) entry('Story', storyList(story, goTo));
     if (lookAt !== undefined) card.append(createElement('p', 'question', lookAt));
   }
@@ -46,6 +49,13 @@ function storyList(story: PageFinding['story'], goTo: (event: number) => void): 
     list.append(createElement('li', '', createElement('time', '', formatBareSeconds(atMs)), label));
   }
   return list;
+}
+
+function timelineList(entries: readonly { time: string; text: string }[]): HTMLElement {
+  const items = entries.map(({ time, text }) =>
+    createElement('li', '', createElement('time', '', time), text),
+  );
+  return createElement('ol', 'story', ...items);
 }
 
 function copyButton(text: string): HTMLElement {

@@ -19,7 +19,9 @@ import {
   Rows,
 } from './model.ts';
 import { eventView, helpView } from './panel.ts';
+import { Player } from './player.ts';
 import { RunModel } from './run.ts';
+import { StatePictureView } from './state-picture.ts';
 
 /** With more lanes than this, there is no space left for the text of events. */
 const NODES_MAX = 10;
@@ -45,6 +47,8 @@ const diagram = new Diagram(run, laneHeaders(), {
   choose: selectEvent,
   scroll: () => minimap.showViewport(diagram.visibleRows),
 });
+const statePicture = data.frames && new StatePictureView(data.frames);
+const player = new Player(advance);
 const minimap = new Minimap(run, (row) => diagram.scrollTo(row));
 
 /** All nodes, or in a large cluster only those that the finding mentions. */
@@ -96,6 +100,7 @@ function show(): void {
   const past = isPastShown ? run.pastOf(selected) : undefined;
   diagram.show({ ...view, past, selected, nodes });
   minimap.showViewport(diagram.visibleRows);
+  statePicture?.show(run.lastChangeOf(selected));
   detail.replaceChildren(...eventView(run, selected, selectEvent));
 }
 
@@ -190,6 +195,7 @@ function toolbar(): HTMLElement {
     search,
     only,
     past,
+    player.button,
     count,
   );
 }
@@ -205,6 +211,18 @@ function step(by: 1 | -1, wanted: (event: number) => boolean = () => true): void
     selectEvent(event);
     return;
   }
+}
+
+/** Selects the next event that changes the picture, or else the next row. Returns false at the end. */
+function advance({ isFirst }: { isFirst: boolean }): boolean {
+  const isShown = (i: number) =>
+    i === data.start || (statePicture?.changesAt(i) ?? view.rows.has(i));
+  // Playing stops at the violation. From there or later it begins again.
+  const from = isFirst && selected >= data.start ? 0 : selected + 1;
+  let next = from;
+  while (next < data.start && !isShown(next)) next++;
+  selectEvent(next);
+  return next < data.start;
 }
 
 function selectNextMatch(after: number): void {
@@ -231,6 +249,7 @@ const ACTIONS: Readonly<Record<string, () => void>> = {
   n: () => selectNextMatch(selected),
   N: () => step(-1, isMatch),
   p: () => press('past'),
+  r: () => player.toggle(),
   o: () => press('only'),
   m: () => press('show-messages'),
   t: () => press('show-timers'),
@@ -251,7 +270,8 @@ document.addEventListener('keydown', (event) => {
 });
 
 const panel = createElement('aside', 'panel', findingView(data, selectEvent), detail, helpView());
-document.body.append(header(), toolbar(), diagram.element, minimap.element, panel);
+const stage = createElement('div', 'stage', diagram.element, statePicture?.element ?? '');
+document.body.append(header(), toolbar(), stage, minimap.element, panel);
 showView();
 diagram.reveal(selected, 0.7);
 minimap.showViewport(diagram.visibleRows);

@@ -12,6 +12,7 @@ const KEYS = [
   ['] [', 'of the same node'],
   ['c', 'the other end of a message or a call'],
   ['v', 'where the rule broke'],
+  ['r', 'play the run up to that event, or pause'],
   ['p', 'dim what had no part in this event'],
   ['/', 'search; n and N for the next and the previous hit'],
   ['o', 'only what the search finds'],

@@ -61,6 +61,13 @@ export class RunModel {
     return (all ?? []).filter((other) => other !== i);
   }
 
+  /** The last of the state changes that directly follow an event, or else the event itself. */
+  lastChangeOf(i: number): number {
+    let last = i;
+    while (['change', 'state'].includes(this.events[last + 1]?.kind ?? '')) last++;
+    return last;
+  }
+
   sendOf(i: number): number | undefined {
     const messageId = this.events[i]?.messageId;
     return messageId === undefined ? undefined : this.#messages.get(messageId)?.[0];

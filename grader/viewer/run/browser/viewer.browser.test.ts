@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
-import { samplePage } from '../../../testing/page.ts';
+import { samplePage, samplePicture } from '../../../testing/page.ts';
 import { TraceRecord } from '../../../trace/trace.ts';
 import { buildRunPage, type RunPageOptions } from '../page.ts';
 
@@ -126,6 +126,38 @@ describe.skipIf(CHROMIUM === undefined)(
       const page = await open();
       await page.locator('.story button', { hasText: 'n1 crashes' }).click();
       expect(await selectedText(page)).toContain('crashes');
+    });
+
+    test('the state picture follows the selected event, and plays up to the violation', async () => {
+      const page = await open(
+        await buildRunPage({ ...samplePage(), statePicture: samplePicture() }),
+      );
+      const cells = () => page.locator('.state-picture .cell').allTextContents();
+      expect(await cells()).toEqual(['up', 'up', 'up']);
+      await page.locator('.story button', { hasText: 'n1 crashes' }).click();
+      expect(await cells()).toEqual(['<b>down</b>', 'up', 'up']);
+      await press(page, 'r');
+      await page.waitForSelector('.row.fail.chosen');
+      expect(await page.locator('#play').textContent()).toBe('play');
+      expect(await cells()).toEqual(['up', 'up', 'up']);
+    });
+
+    test('no two labels of bands overlap', async () => {
+      const page = await open(sample, { width: 700 });
+      const labels = await page.locator('.diagram .label text').all();
+      const boxes = (await Promise.all(labels.map((label) => label.boundingBox()))).filter(
+        (box) => box !== null,
+      );
+      expect(boxes.length).toBeGreaterThan(3);
+      // A box includes the halo of its text, which may touch.
+      const overlaps = boxes.flatMap((a, i) =>
+        boxes
+          .slice(0, i)
+          .filter(
+            (b) => a.x + 4 < b.x + b.width && b.x + 4 < a.x + a.width && Math.abs(a.y - b.y) < 11,
+          ),
+      );
+      expect(overlaps).toEqual([]);
     });
 
     test.each([
