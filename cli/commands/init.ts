@@ -7,9 +7,9 @@ import { dirname, join, resolve } from 'node:path';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import { isPackage } from '../../grader/os/root.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
-import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { entryLines } from '../terminal/ui.ts';
 import { writePortableTypeSettings } from '../workspace/editor.ts';
 import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
 import { changeState } from '../workspace/state.ts';
@@ -54,13 +54,11 @@ export const command = defineCommand({
     // The state file also marks the folder as a workspace, for commands that run below it.
     changeState(root, () => {});
     if (writePortableTypeSettings(root, 'work')) created.push('work/tsconfig.json');
-    const labelled = (label: string, text: string) =>
-      wrap(text, 69).map((line, i) => `  ${(i === 0 ? label : '').padEnd(9)}${line}`);
-    if (created.length > 0) ui.out(...labelled('new', created.join(', ')));
-    if (hasCopiedWork) ui.out(...labelled('copied', `your work and progress from ${previous}`));
+    if (created.length > 0) ui.out(...entryLines('new', created.join(', ')));
+    if (hasCopiedWork) ui.out(...entryLines('copied', `your work and progress from ${previous}`));
     if (!hasPortableInstall(root)) {
       ui.err('lab: installing the course …');
-      ui.out(...labelled('course', await installCourse(root)));
+      ui.out(...entryLines('course', await installCourse(root)));
     }
     const cd = root === process.cwd() ? '' : `cd ${displayPath(root)} && `;
     ui.out(

@@ -6,9 +6,8 @@ import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { installedIn } from '../../grader/os/root.ts';
-import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
-import type { Ui } from '../terminal/ui.ts';
+import { entryLines, type Ui } from '../terminal/ui.ts';
 import { writeLaunchFile, writeTypeSettings } from '../workspace/editor.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
 import { handoutFile, handoutOf, ROOT } from '../workspace/root.ts';
@@ -29,14 +28,6 @@ function helpLineFor(lab: Lab, folder: string, command: string): string {
   if (isSpecification(lab))
     return `  check    ${command} tla check ${displayPath(join(folder, lab.entry))}`;
   return `  api      ${displayPath(apiFileOf(lab))} (all that it may use)`;
-}
-
-const LABEL_COLUMNS = 11;
-
-function labelled(label: string, text: string): string[] {
-  const [first = '', ...rest] = wrap(text, 80 - LABEL_COLUMNS);
-  const margin = ' '.repeat(LABEL_COLUMNS);
-  return [`  ${label}`.padEnd(LABEL_COLUMNS) + first, ...rest.map((line) => margin + line)];
 }
 
 function startScenarios(ui: Ui, root: string, lab: Lab): number {
@@ -74,13 +65,13 @@ export const command = defineCommand({
     });
     const folder = workFolder(root, slug);
     ui.out(ui.style.colours.bold(lab.title));
-    if (created.length > 0) ui.out(...labelled('new', created.join(', ')));
+    if (created.length > 0) ui.out(...entryLines('new', created.join(', ')));
     const keptNote = '(yours; nothing was overwritten)';
-    if (existing.length > 0) ui.out(...labelled('kept', `${existing.join(', ')} ${keptNote}`));
+    if (existing.length > 0) ui.out(...entryLines('kept', `${existing.join(', ')} ${keptNote}`));
     if (installedIn(ROOT) === root && relative(root, process.cwd()).startsWith('..')) {
       const warning = `your work is in ${root}, where an earlier version put it, and npm may remove it: `;
       ui.out(
-        ...labelled('note', `${warning}move its folders work and .lab to a place of your own`),
+        ...entryLines('note', `${warning}move its folders work and .lab to a place of your own`),
       );
     }
     const missingLabs: string[] = [];
@@ -96,11 +87,11 @@ export const command = defineCommand({
     const notBegun = prerequisitesOf(lab).filter(
       (other) => !lab.uses?.includes(other) && !existsSync(workFolder(root, other)),
     );
-    if (notBegun.length > 0) ui.out(...labelled('after', `${notBegun.join(', ')} (recommended)`));
+    if (notBegun.length > 0) ui.out(...entryLines('after', `${notBegun.join(', ')} (recommended)`));
     ui.out(
       `  read     ${displayPath(handoutFile(slug))}`,
       `  edit     ${displayPath(join(folder, first))}`,
-      ...(others.length > 0 ? labelled('', `and ${others.join(', ')}`) : []),
+      ...(others.length > 0 ? entryLines('', `and ${others.join(', ')}`) : []),
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );

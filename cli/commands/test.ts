@@ -6,6 +6,7 @@ import { defineCommand } from '../command.ts';
 import { runTest } from '../grading/test-run.ts';
 import type { ScenarioActions } from '../grading/watch.ts';
 import { JOBS, JSON_REPORT, SEEDS, WITH_REFERENCE } from '../options.ts';
+import { savedSchedule } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { renewTypeSettings } from '../workspace/editor.ts';
@@ -92,7 +93,11 @@ export const command = defineCommand({
     const output = options.json ? 'json' : options.verbose ? 'verbose' : 'short';
     if (options.watch) {
       const { watch } = await import('../grading/watch.ts');
-      return watch(ui, { root, lab: courseLab, options: request, output }, watchActions(ui, lab));
+      return watch(
+        ui,
+        { root, lab: courseLab, options: request, output },
+        watchActions(ui, root, lab),
+      );
     }
 
     const report = await runTest(ui, { root, lab, options: request, output });
@@ -107,14 +112,17 @@ export const command = defineCommand({
 });
 
 /** The commands that the keys of watch mode run on the failing scenario. */
-function watchActions(ui: Ui, lab: Lab): ScenarioActions {
+function watchActions(ui: Ui, root: string, lab: Lab): ScenarioActions {
   const runOf = (scenario: string) => ({ lab: lab.slug, scenario });
   const hint = async (id: string) => (await import('./hint.ts')).command.run(ui, runOf(id));
   if (!isSimulated(lab)) return { hint };
   return {
     hint,
     replay: async (id) =>
-      (await import('./replay.ts')).command.run(ui, { ...runOf(id), shrunk: true }),
+      (await import('./replay.ts')).command.run(ui, {
+        ...runOf(id),
+        shrunk: savedSchedule(root, lab.slug, id) !== undefined,
+      }),
     view: async (id) => (await import('./view.ts')).command.run(ui, { ...runOf(id), open: true }),
   };
 }

@@ -1,6 +1,7 @@
 /** The output streams of a command, and what it may assume about its terminal. */
 import { createColors } from 'picocolors';
 import type { Style } from '../../grader/report/terminal.ts';
+import { wrap } from '../../grader/results/text.ts';
 import { commandName } from './command-name.ts';
 
 export interface Ui {
@@ -44,3 +45,11 @@ export async function confirm(message: string): Promise<boolean> {
     return false;
   }
 }
+
+const LABEL_COLUMNS = 11;
+
+/** Formats one entry of a list of files or steps: `  new      a.ts, b.ts`. */
+export const entryLines = (label: string, text: string): string[] =>
+  wrap(text, 80 - LABEL_COLUMNS).map(
+    (line, i) => (i === 0 ? `  ${label}` : '').padEnd(LABEL_COLUMNS) + line,
+  );

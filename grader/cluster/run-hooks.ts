@@ -56,7 +56,7 @@ export class RunHooks {
       for (const hook of kind === 'send' ? this.#onSend : this.#onDeliver)
         hook(wire, this.#context);
     } catch (error) {
-      this.#deferredError ??= error;
+      this.defer(error);
     }
   }
 
@@ -64,7 +64,7 @@ export class RunHooks {
     try {
       for (const hook of this.#onState) hook(node, state, this.#context);
     } catch (error) {
-      this.#deferredError ??= error;
+      this.defer(error);
     }
   }
 
@@ -73,12 +73,12 @@ export class RunHooks {
       if (this.#deferredError === undefined)
         for (const hook of this.#onEmit) hook(node, name, value, this.#context);
     } catch (error) {
-      this.#deferredError ??= error;
+      this.defer(error);
     }
     try {
       for (const listener of this.emitListeners) listener(node, name, value);
     } catch (error) {
-      this.#deferredError ??= error;
+      this.defer(error);
     }
   }
 
@@ -87,7 +87,7 @@ export class RunHooks {
     try {
       for (const invariant of this.#invariants) callHook(invariant, this.#context);
     } catch (error) {
-      this.#deferredError ??= error;
+      this.defer(error);
     }
   }
 
@@ -96,7 +96,7 @@ export class RunHooks {
     try {
       run();
     } catch (error) {
-      this.#deferredError ??= error;
+      this.defer(error);
     }
   }
 

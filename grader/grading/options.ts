@@ -26,8 +26,6 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted'>
   readonly only?: readonly string[];
   /** Runs a part even if a part that it needs has earned no points. */
   readonly evenIfBlocked?: boolean;
-  /** Scenario ids to run before the others. */
-  readonly first?: readonly string[];
   /** Worker processes; one per core when absent. */
   readonly jobs?: number;
   /** The simulation events to spend on shrinking each failure; 0 only traces it. @default 1,000,000 */

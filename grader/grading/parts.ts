@@ -28,26 +28,17 @@ export async function gradeParts(
     reportProgress({ type: 'seeds', done: Math.min(done, total), total });
   };
 
-  const started = new Map<string, Promise<ScenarioResult>>();
   // Results are reported in the order in which scenarios start, whichever finishes first.
   let lastReported: Promise<unknown> = Promise.resolve();
   const start = (part: Part, scenario: AnyScenario) => {
-    const running = started.get(scenario.id);
-    if (running) return running;
     const graded = gradeScenario(scenario, seedsFor(scenario), runner, options, onSeeds);
     const result = Promise.all([graded, lastReported]).then(([outcome]) => {
       reportProgress({ type: 'scenario', part: part.id, result: outcome });
       return outcome;
     });
     lastReported = result;
-    started.set(scenario.id, result);
     return result;
   };
-  for (const id of options.first ?? []) {
-    const part = lab.parts.find((p) => p.scenarios.some((s) => s.id === id && isSelected(s)));
-    const scenario = part?.scenarios.find((s) => s.id === id);
-    if (part && scenario) await start(part, scenario);
-  }
 
   // A part starts as soon as each part that it needs has a point, so that no core sits idle.
   const results: Promise<PartResult>[] = [];

@@ -2,14 +2,8 @@ import pc from 'picocolors';
 import { expect, it } from 'vitest';
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { wrap } from '../results/text.ts';
-import {
-  failureLines,
-  problemLines,
-  reportLines,
-  resultLines,
-  type Style,
-  summaryLines,
-} from './terminal.ts';
+import { reportLines } from '../testing/report-lines.ts';
+import { failureLines, problemLines, resultLines, type Style, summaryLines } from './terminal.ts';
 
 const style: Style = { colours: pc.createColors(false), command: 'lab' };
 const text = (lines: readonly string[]) => lines.join('\n');

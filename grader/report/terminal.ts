@@ -188,20 +188,6 @@ export function partLine(part: PartResult, style: Style): string {
 export const totalLine = ({ earned, points }: Report, { colours }: Style): string =>
   colours.bold(`  ${'Total'.padEnd(33)}${`${earned}/${points}`.padStart(7)}`);
 
-/** Formats a whole report: the same lines that streaming prints, in the order of the lab. */
-export function reportLines(report: Report, style: Style): string[] {
-  if (report.problems.length > 0) return problemLines(report.problems, style);
-  const lines: string[] = [];
-  for (const part of report.parts) {
-    lines.push(partHeading(part.id, part.title, style));
-    for (const result of part.scenarios) lines.push(...resultLines(result, style));
-  }
-  for (const result of report.parts.flatMap((p) => p.scenarios)) {
-    if (result.verdict !== 'passed') lines.push('', ...failureLines(report.lab, result, style));
-  }
-  return [...lines, '', ...summaryLines(report, style)];
-}
-
 /** Packs events into as few lines as possible, preferring to break between events. */
 function packIntoLines(events: readonly string[], width: number): string[] {
   const lines: string[] = [];

@@ -1,4 +1,5 @@
 /** Text from a submission must be sanitized on every path by which it reaches a reader. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,10 +12,11 @@ import { gradeScenario } from '../grading/scenario.ts';
 import { asSimulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { formats } from '../report/formats/index.ts';
-import { problemLines, reportLines } from '../report/terminal.ts';
+import { problemLines } from '../report/terminal.ts';
 import type { Runner } from '../runners/runner.ts';
 import { collect } from '../submission/collect.ts';
 import { loadSubmission, SubmissionProblems } from '../submission/load.ts';
+import { reportLines } from '../testing/report-lines.ts';
 import type { Finding, SeedResult } from './report.ts';
 import { sanitize, sanitizeProblem } from './sanitize.ts';
 import { wrap } from './text.ts';

@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
+import { describeStubs } from '../../cli/grading/stubs.ts';
+import { referencesOf } from '../../cli/workspace/select.ts';
 import { readHistory } from '../../grader/checkers/formats/read.ts';
 import { readTransactions } from '../../grader/checkers/formats/transactions.ts';
 import { checkListAppend } from '../../grader/checkers/transactions/check.ts';
@@ -9,16 +11,19 @@ import { describeTransactionResult } from '../../grader/checkers/transactions/de
 import { grade } from '../../grader/grading/grade.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { asSimulated, findScenario, type Lab } from '../../grader/lab/lab.ts';
+import { legendOf } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { chartLines } from '../../grader/report/chart.ts';
-import { failureLines, reportLines, type Style } from '../../grader/report/terminal.ts';
+import { failureLines, type Style } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import { codeBlock, consoleBlock } from './markdown.ts';
 
 const STYLE: Style = { colours: createColors(false), command: 'npx lab' };
+
+const referencesFor = (lab: Lab) => referencesOf(lab, lab.uses?.join(','));
 
 interface Sample {
   readonly submission: string;
@@ -31,18 +36,25 @@ function gradeSample(
   lab: Lab,
   { only, seeds = { mode: 'test' }, ...rest }: Sample,
 ): Promise<Report> {
-  const solutions = (lab.uses ?? []).map((slug) => [slug, join(ROOT, 'solutions', slug)]);
-  const uses = Object.fromEntries(solutions) as Record<string, string>;
-  return grade({ lab: lab.slug, only: [only], seeds, jobs: 1, uses, ...rest });
+  return grade({ lab: lab.slug, only: [only], seeds, jobs: 1, uses: referencesFor(lab), ...rest });
 }
 
 export async function firstFailureBlock(lab: Lab): Promise<string> {
   const only = lab.parts[0]?.scenarios[0]?.id ?? '';
-  const report = await gradeSample(lab, {
-    submission: join(labFolder(lab.slug), 'skeleton'),
-    only,
-  });
-  return consoleBlock(`npx lab test ${lab.slug} --scenario ${only}`, reportLines(report, STYLE));
+  const submission = join(labFolder(lab.slug), 'skeleton');
+  const failure = failureOf(await gradeSample(lab, { submission, only }));
+  const run = {
+    submission,
+    uses: referencesFor(lab),
+    scenario: only,
+    seed: failure.firstBad?.seed ?? 1,
+  };
+  // The skeleton's folder stands in for a workspace without progress.
+  const context = { legend: await legendOf(lab), stubs: await describeStubs(submission, lab, run) };
+  return consoleBlock(
+    `npx lab test ${lab.slug} ${only}`,
+    failureLines(lab.slug, failure, STYLE, context),
+  );
 }
 
 const failureOf = (report: Report) => {
@@ -66,7 +78,8 @@ export async function failureBlock(lab: Lab, mutant: Mutant | undefined): Promis
   if (mutant === undefined) throw new Error(`${lab.slug} has no mutant to show`);
   const submission = join(ROOT, 'solutions', lab.slug);
   const report = await gradeSample(lab, { submission, only: mutant.killedBy, edits: mutant.edit });
-  return codeBlock('text', failureLines(lab.slug, failureOf(report), STYLE));
+  const legend = await legendOf(lab);
+  return codeBlock('text', failureLines(lab.slug, failureOf(report), STYLE, { legend }));
 }
 
 /** An example of `lab check-history`. */
