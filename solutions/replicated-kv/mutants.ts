@@ -14,13 +14,19 @@ const primary = mutantsIn('primary.ts');
 const choose = mutantsIn('choose.ts');
 const client = mutantsIn('client.ts');
 
-/**
- * In `alternatives/write-behind/solution.ts`, where a follower that does not answer is sent no
- * entries.
- */
-const inWriteBehind = (find: string, replace: string): Mutant['edit'] => [
+type Replacement = readonly [find: string, replace: string];
+
+const editsOf = (file: string, ...replacements: readonly Replacement[]): Mutant['edit'] =>
+  replacements.map(([find, replace]) => ({ file, find, replace }));
+
+/** Edits of the alternative replicas, for bugs that the design of the reference cannot have. */
+const inWriteBehind = (...replacements: readonly Replacement[]) => [
   ...WRITE_BEHIND,
-  { file: 'alternatives/write-behind/solution.ts', find, replace },
+  ...editsOf('alternatives/write-behind/solution.ts', ...replacements),
+];
+const inForwarding = (...replacements: readonly Replacement[]) => [
+  ...FORWARDING,
+  ...editsOf('alternatives/forwarding/solution.ts', ...replacements),
 ];
 
 export default defineMutants([
@@ -470,16 +476,16 @@ export default defineMutants([
     name: 'committed-up-to-its-own-end',
     bug: 'A follower takes what the primary has committed for committed in its own log, which ends differently.',
     killedBy: 'C4',
-    edit: inWriteBehind('this.#applyUpTo(Math.min(commit, end))', 'this.#applyUpTo(commit)'),
+    edit: inWriteBehind(['this.#applyUpTo(Math.min(commit, end))', 'this.#applyUpTo(commit)']),
   },
   {
     name: 'followed-epoch-not-written',
     bug: 'An epoch that a follower learns of from an append is kept in memory only.',
     killedBy: 'C14',
-    edit: inWriteBehind(
+    edit: inWriteBehind([
       '      this.#record({ promised: epoch, served: this.#served });\n    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
       '    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
-    ),
+    ]),
   },
   replica('promised-though-the-fsync-failed', {
     bug: 'The fsync of a promise fails, and the fence is answered with yes.',
@@ -669,5 +675,401 @@ export default defineMutants([
     killedBy: 'D1',
     find: "if (performance.now() > endMs) return { ok: false, error: 'behind' };",
     replace: 'if (performance.now() > endMs) break;',
+  }),
+  // ── At the limits: one disk ────────────────────────────────────────────────────────────────────
+  records('length-in-16-bits', {
+    bug: 'The length of a record is kept in 16 bits.',
+    killedBy: 'A1',
+    find: 'const length = text.length.toString(16)',
+    replace: 'const length = (text.length & 0xffff).toString(16)',
+  }),
+  store('empty-value-is-null', {
+    bug: 'A get takes the empty value for none.',
+    killedBy: 'A1',
+    find: 'this.#values.get(key) ?? null',
+    replace: 'this.#values.get(key) || null',
+  }),
+  wal('torn-header-left', {
+    bug: 'A tail that is shorter than a header is not cut off.',
+    killedBy: 'A3',
+    find: 'if (wholeBytes < bytes.length) await',
+    replace: 'if (wholeBytes + 24 <= bytes.length) await',
+  }),
+  records('last-byte-not-missed', {
+    bug: 'A record that lacks only its last byte is taken for complete, and so for rotten.',
+    killedBy: 'A3',
+    find: 'if (content.length < end) break;',
+    replace: 'if (content.length < end - 1) break;',
+  }),
+  wal('rotten-log-removed', {
+    bug: 'A boot that finds rot removes the log, so the next boot serves an empty store.',
+    killedBy: 'A4',
+    find: 'const { records, wholeBytes } = decode(bytes);',
+    replace:
+      'const { records, wholeBytes } = await (async () => decode(bytes))().catch(async (error) => {\n      await disk.remove(file);\n      throw error;\n    });',
+  }),
+  wal('size-forgotten-at-boot', {
+    bug: 'A boot counts the size of the log from 0, so a store with short lives never compacts.',
+    killedBy: 'A6',
+    find: '    this.#bytes = wholeBytes;\n',
+    replace: '',
+  }),
+  store('empty-value-not-in-checkpoint', {
+    bug: 'A compaction takes an empty value for a deleted one.',
+    killedBy: 'A11',
+    find: 'Array.from(this.#values, ([key, value]) => ({ key, value }))',
+    replace: '[...this.#values].flatMap(([key, value]) => (value ? [{ key, value }] : []))',
+  }),
+  store('checkpoint-through-an-object', {
+    bug: 'A compaction copies the values into an object, which swallows the key `__proto__`.',
+    killedBy: 'A11',
+    find: 'Array.from(this.#values, ([key, value]) => ({ key, value }))',
+    replace:
+      'Object.entries(Object.assign({}, Object.fromEntries(this.#values))).map(([key, value]) => ({ key, value }))',
+  }),
+  wal('stale-copy-appended-to', {
+    bug: 'A compaction appends to the unfinished copy that a crash has left.',
+    killedBy: 'A11',
+    find: 'await disk.write(next, text);',
+    replace: 'await disk.append(next, text);',
+  }),
+  wal('failed-compaction-trusted', {
+    bug: 'After a compaction whose last step has failed, the log is appended to as if its name were durable.',
+    killedBy: 'A11',
+    find: 'await this.#rewrite([]).catch(() => {});',
+    replace: 'await this.#rewrite([]).catch(() => (this.#isSuspect = false));',
+  }),
+  {
+    name: 'compaction-never-retried',
+    bug: 'A compaction that has failed is taken for still running, so no other begins.',
+    killedBy: 'A11',
+    edit: editsOf(
+      'wal.ts',
+      [
+        'await this.#rewrite([]).catch(() => {});',
+        'await this.#rewrite([]).catch(() => (this.#bytes = Number.NaN));',
+      ],
+      [
+        '    this.#bytes = text.length;\n    this.#baseBytes',
+        '    this.#bytes = this.#bytes * 0 + text.length;\n    this.#baseBytes',
+      ],
+    ),
+  },
+  {
+    name: 'read-only-after-an-error',
+    bug: 'After a write has failed twice, the store refuses puts until it is rebooted.',
+    killedBy: 'A12',
+    edit: editsOf(
+      'store.ts',
+      ['  readonly #wal: Wal<Item>;', '  #hasFailed = false;\n  readonly #wal: Wal<Item>;'],
+      [
+        '    try {\n      await this.#wal.append({ key, value });',
+        "    if (this.#hasFailed) return { ok: false, error: 'disk' };\n    try {\n      await this.#wal.append({ key, value });",
+      ],
+      ['    } catch {\n', '    } catch {\n      this.#hasFailed = true;\n'],
+    ),
+  },
+  // ── At the limits: copies ──────────────────────────────────────────────────────────────────────
+  primary('half-is-a-majority', {
+    bug: 'Half of the replicas are taken for a majority.',
+    killedBy: 'B10',
+    find: 'quorum: Math.floor(replicas.length / 2)',
+    replace: 'quorum: Math.ceil(replicas.length / 2) - 1',
+  }),
+  {
+    name: 'sync-drops-the-silent',
+    bug: 'In mode sync a follower that has been silent for ten seconds is no longer waited for.',
+    killedBy: 'B10',
+    edit: editsOf(
+      'primary.ts',
+      [
+        '    let [ackedCommit, ackedRound] = [-1, -1];',
+        '    let [ackedCommit, ackedRound, failures] = [-1, -1, 0];',
+      ],
+      [
+        '      } catch {\n',
+        '      } catch {\n        if (++failures === 60) this.#recordMatch(follower, this.#log.last.index);\n        this.#advanceCommit();\n',
+      ],
+    ),
+  },
+  {
+    name: 'backoff-without-a-cap',
+    bug: 'The pause after a timeout doubles without limit, so a follower that was away for long stays behind.',
+    killedBy: 'B10',
+    edit: editsOf(
+      'primary.ts',
+      [
+        '    let [ackedCommit, ackedRound] = [-1, -1];',
+        '    let [ackedCommit, ackedRound, pauseMs] = [-1, -1, 5];',
+      ],
+      [
+        '        if (reply.ok) ackedCommit = sentCommit;',
+        '        if (reply.ok) [ackedCommit, pauseMs] = [sentCommit, 5];',
+      ],
+      [
+        '      } catch {\n        await this.#pause(follower);',
+        '      } catch {\n        pauseMs *= 2;\n        await sleep(pauseMs);',
+      ],
+    ),
+  },
+  replica('empty-key-is-no-key', {
+    bug: 'An entry with the empty key is taken for one that changes nothing.',
+    killedBy: 'B11',
+    find: 'if (entry.key !== null) this.#values',
+    replace: 'if (entry.key) this.#values',
+  }),
+  replica('snapshot-confirmed-before-durable', {
+    bug: 'A follower says ok to a snapshot that is only in its memory.',
+    killedBy: 'B11',
+    find: '    await this.#written;\n    return this.#reply(true);',
+    replace: '    return this.#reply(true);',
+  }),
+  replica('repeated-snapshot-confirmed-at-once', {
+    bug: 'A snapshot that comes again is confirmed while the first is still on its way to the disk.',
+    killedBy: 'B11',
+    find: '      void this.#write({ snapshot });\n    }\n    await this.#written;',
+    replace: '      await this.#write({ snapshot });\n    }',
+  }),
+  primary('snapshot-sent-once', {
+    bug: 'The primary counts a snapshot as received when it sends it.',
+    killedBy: 'B11',
+    find: '      const args = { epoch, snapshot, refuted: follower.refuted };',
+    replace:
+      '      const args = { epoch, snapshot, refuted: follower.refuted };\n      if (follower.match >= snapshot.index) return sleep(50).then(() => ({ ok: false, epoch, agreed: snapshot }));\n      follower.match = snapshot.index;',
+  }),
+  primary('commit-told-once', {
+    bug: 'Heartbeats stop once a follower has confirmed everything, so one that restarts learns of no commit.',
+    killedBy: 'B5',
+    find: '      if (!this.#isOpen) return;\n      const round',
+    replace:
+      '      if (!this.#isOpen) return;\n      const isNews = follower.next <= this.#log.last.index || ackedCommit < this.#callbacks.applied();\n      if (!isNews && ackedRound >= this.#round) continue;\n      const round',
+  }),
+  {
+    name: 'primary-stuck-after-a-failed-write',
+    bug: 'A primary whose disk has refused a batch never writes another.',
+    killedBy: 'B12',
+    edit: inForwarding([
+      "        for (const { answer } of puts) answer({ ok: false, error: 'maybe' });\n",
+      "        for (const { answer } of puts) answer({ ok: false, error: 'maybe' });\n        return;\n",
+    ]),
+  },
+  // ── At the limits: failover ────────────────────────────────────────────────────────────────────
+  client('get-keeps-its-view', {
+    bug: 'A client whose get has failed asks the same replica again.',
+    killedBy: 'C1',
+    find: "      this.#view = undefined;\n      await sleep(PAUSE_MS);\n    }\n    return { ok: false, error: 'unavailable' };\n  }\n\n  /** @see ClientLike.read",
+    replace:
+      "      await sleep(PAUSE_MS);\n    }\n    return { ok: false, error: 'unavailable' };\n  }\n\n  /** @see ClientLike.read",
+  }),
+  replica('fence-tells-the-promised-epoch', {
+    bug: 'A replica answers a fence with the epoch that it has promised, not with that of its last entry.',
+    killedBy: 'C1',
+    find: 'return { ok, last: this.#log.positionAt(this.#log.last.index) };',
+    replace: 'return { ok, last: { index: this.#log.last.index, epoch: this.#promised } };',
+  }),
+  {
+    name: 'served-epoch-not-in-checkpoint',
+    bug: 'A compaction forgets that this replica has been primary of the epoch.',
+    killedBy: 'C10',
+    edit: inWriteBehind([
+      '      { promised: this.#promised, served: this.#served },\n      ...',
+      '      { promised: this.#promised, served: 0 },\n      ...',
+    ]),
+  },
+  replica('late-fence-lowers-the-promise', {
+    bug: 'A fence that comes late replaces a later promise.',
+    killedBy: 'C15',
+    find: '    if (ok) await this.#promise(epoch);',
+    replace: '    if (ok) await this.#promise(epoch);\n    else this.#promised = epoch;',
+  }),
+  primary('one-follower-confirms-a-get', {
+    bug: 'A get is confirmed by one follower, however many there are.',
+    killedBy: 'C17',
+    find: '.length >\n      this.#view.replicas.length / 2;',
+    replace: '.length > 1;',
+  }),
+  {
+    name: 'matches-outlive-their-epoch',
+    bug: 'A replica that is primary again counts what followers confirmed in its earlier epoch.',
+    killedBy: 'C17',
+    edit: editsOf(
+      'primary.ts',
+      ['        match: 0,', '        match: MATCHES.get(id) ?? 0,'],
+      [
+        '    follower.next = index + 1;\n',
+        '    follower.next = index + 1;\n    MATCHES.set(follower.id, follower.match);\n',
+      ],
+      ['const BATCH = 100;', 'const BATCH = 100;\nconst MATCHES = new Map<NodeId, LogIndex>();'],
+    ),
+  },
+  primary('round-taken-at-the-reply', {
+    bug: 'A reply confirms the gets that are waiting when it arrives, not those that were when its request left.',
+    killedBy: 'C18',
+    find: '[follower.round, ackedRound] = [round, round];',
+    replace: '[follower.round, ackedRound] = [this.#round, round];',
+  }),
+  {
+    name: 'get-joins-a-running-poll',
+    bug: 'A get shares a request to the view service that was sent before it came.',
+    killedBy: 'C18',
+    edit: inForwarding([
+      '      this.#nextViewRequest = undefined;\n      const answer = this.#fetchView().then((view) => view?.epoch);',
+      '      const answer = this.#fetchView().then((view) => {\n        this.#nextViewRequest = undefined;\n        return view?.epoch;\n      });',
+    ]),
+  },
+  {
+    name: 'lease-from-the-reply',
+    bug: 'A primary answers gets alone for 100 ms after any reply, however old that is.',
+    killedBy: 'C18',
+    edit: editsOf(
+      'primary.ts',
+      ['  #round = 0;', '  #round = 0;\n  #heardMs = Number.NEGATIVE_INFINITY;'],
+      [
+        '        if (reply.ok) ackedCommit = sentCommit;',
+        '        if (reply.ok) [ackedCommit, this.#heardMs] = [sentCommit, performance.now()];',
+      ],
+      [
+        '(isAsync || majority())',
+        '(isAsync || majority() || performance.now() - this.#heardMs < 100)',
+      ],
+    ),
+  },
+  {
+    name: 'fence-overtakes-an-append',
+    bug: 'A fence is answered with the log as it was before the write in progress, whose append is then confirmed.',
+    killedBy: 'C19',
+    edit: inForwarding(
+      [
+        '    return this.#serially(async () => {\n      let ok',
+        '    const { index, epoch: last } = this.#last();\n    return this.#serially(async () => {\n      let ok',
+      ],
+      [
+        '      const { index, epoch: last } = this.#last();\n      return { ok, last',
+        '      return { ok, last',
+      ],
+    ),
+  },
+  replica('serves-without-leading', {
+    bug: 'A new primary whose first write fails gives up, and still tells the view service that it serves.',
+    killedBy: 'C20',
+    find: '    await this.#write(first);\n',
+    replace:
+      '    try {\n      await this.#wal.append(first);\n    } catch {\n      return;\n    }\n',
+  }),
+  replica('poll-timer-for-each-epoch', {
+    bug: 'Each promotion starts another timer that polls the view service.',
+    killedBy: 'C20',
+    find: '    this.#primary.onDurable(first.index);',
+    replace:
+      '    this.#primary.onDurable(first.index);\n    setInterval(() => void this.#askForView(), ASK_EVERY_MS);',
+  }),
+  {
+    name: 'snapshot-merged',
+    bug: 'A snapshot is merged into the values, so keys that a failover has lost stay.',
+    killedBy: 'C21',
+    edit: inForwarding(['        this.#values.clear();\n', '']),
+  },
+  replica('shorter-snapshot-ignored', {
+    bug: 'A follower ignores a snapshot below what it has applied, although a failover has lost that.',
+    killedBy: 'C21',
+    find: 'if (isWrong || snapshot.index > this.#applied) {',
+    replace: 'if (snapshot.index > this.#applied) {',
+  }),
+  client('put-sent-again', {
+    bug: 'A client sends a put again after a timeout.',
+    killedBy: 'C22',
+    find: "        this.#view = undefined;\n        return { ok: false, error: 'maybe' };\n      }",
+    replace: '      }',
+  }),
+  client('view-asked-for-ever', {
+    bug: 'A client waits for the view service without a deadline.',
+    killedBy: 'C22',
+    find: '      await sleep(PAUSE_MS);\n    }\n    return this.#view;',
+    replace: '      await sleep(PAUSE_MS);\n    }\n    return this.#view ?? this.#currentView();',
+  }),
+  replica('snapshot-in-the-current-epoch', {
+    bug: 'A snapshot has the epoch of the primary that makes it, not that of its last entry.',
+    killedBy: 'C23',
+    find: 'this.#log.rebase({ ...this.#log.positionAt(this.#applied), values });',
+    replace: 'this.#log.rebase({ index: this.#applied, epoch: this.#promised, values });',
+  }),
+  {
+    name: 'fence-during-the-boot',
+    bug: 'A fence that comes during a boot is answered with the end of a log that is not read yet.',
+    killedBy: 'C22',
+    edit: editsOf(
+      'replica.ts',
+      [
+        '    await this.#ready;\n    const ok',
+        '    const { index } = this.#log.last;\n    await this.#ready;\n    const ok',
+      ],
+      ['last: this.#log.positionAt(this.#log.last.index) }', 'last: this.#log.positionAt(index) }'],
+    ),
+  },
+  replica('append-during-the-boot', {
+    bug: 'An append is answered while the promise is still being read.',
+    killedBy: 'C14',
+    find: 'Promise<AppendReply> {\n    await this.#ready;\n    if (epoch < this.#promised) return this.#reply(false);\n    void this.#promise(epoch);\n    const conflict',
+    replace:
+      'Promise<AppendReply> {\n    if (epoch < this.#promised) return this.#reply(false);\n    void this.#promise(epoch);\n    const conflict',
+  }),
+  choose('epochs-compared-as-text', {
+    bug: 'Epochs are compared as text, so that 9 is later than 10.',
+    killedBy: 'C20',
+    find: 'b.last.epoch - a.last.epoch',
+    replace: 'String(b.last.epoch).localeCompare(String(a.last.epoch))',
+  }),
+  {
+    name: 'forwarded-put-called-undone',
+    bug: 'A follower that has passed a put on, and hears nothing, says that it is certainly not done.',
+    killedBy: 'C22',
+    edit: inForwarding([
+      "      } catch {\n        return { ok: false, error: 'maybe' };",
+      "      } catch {\n        return { ok: false, error: 'not-primary' };",
+    ]),
+  },
+  // ── At the limits: sessions ────────────────────────────────────────────────────────────────────
+  client('version-dropped-with-the-view', {
+    bug: 'A client forgets its version when it looks for a new primary.',
+    killedBy: 'D1',
+    find: '  async #currentView(): Promise<View | undefined> {\n',
+    replace:
+      '  async #currentView(): Promise<View | undefined> {\n    if (this.#view === undefined) this.#version = 0;\n',
+  }),
+  {
+    name: 'value-taken-before-the-wait',
+    bug: 'A read takes its value before it waits for the version.',
+    killedBy: 'D1',
+    edit: editsOf(
+      'replica.ts',
+      [
+        '    const endMs = performance.now() + READ_WAIT_MS;',
+        '    const value = this.#values.get(key) ?? null;\n    const endMs = performance.now() + READ_WAIT_MS;',
+      ],
+      [
+        '    return { ok: true, value: this.#values.get(key) ?? null, version: this.#applied };\n  }\n}',
+        '    return { ok: true, value, version: this.#applied };\n  }\n}',
+      ],
+    ),
+  },
+  replica('uncommitted-in-checkpoint', {
+    bug: 'A compaction folds the whole log into its snapshot, so that a boot applies what is not committed.',
+    killedBy: 'C17',
+    find: '    this.#log.rebase({ ...this.#log.positionAt(this.#applied), values });\n    const snapshot = this.#log.base;',
+    replace:
+      '    this.#log.rebase({ ...this.#log.positionAt(this.#applied), values });\n    const all = { ...values };\n    for (const { key, value } of this.#log.from(this.#applied + 1)) if (key !== null) all[key] = value;\n    const snapshot = { ...this.#log.positionAt(this.#log.last.index), values: all };',
+  }),
+  replica('waits-for-one-more', {
+    bug: 'A replica waits for a version above the one that was asked for.',
+    killedBy: 'D3',
+    find: 'while (this.#applied < version) {',
+    replace: 'while (this.#applied <= version) {',
+  }),
+  replica('get-names-an-old-version', {
+    bug: 'A get takes its version before it waits for the followers, and its value afterwards.',
+    killedBy: 'D2',
+    find: "    if (!(await primary.confirmLeadership())) return { ok: false, error: 'unavailable' };\n    return { ok: true, value: this.#values.get(key) ?? null, version: this.#applied };",
+    replace:
+      "    const version = this.#applied;\n    if (!(await primary.confirmLeadership())) return { ok: false, error: 'unavailable' };\n    return { ok: true, value: this.#values.get(key) ?? null, version };",
   }),
 ]);

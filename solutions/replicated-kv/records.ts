@@ -12,6 +12,7 @@ import { crc32 } from './crc32.ts';
 
 const DIGITS = 8;
 const HEADER_BYTES = 3 * DIGITS;
+const CHUNK_BYTES = 4096;
 
 /** The file does not contain what was written to it. Continuing would mean guessing. */
 export class CorruptLog extends Error {
@@ -27,9 +28,17 @@ export function encode(record: unknown): string {
   return `${length}${crc32(length)}${crc32(text)}${text}`;
 }
 
+/** One character for each byte. The number of arguments of a call is limited, hence the chunks. */
+function toBinaryString(bytes: Uint8Array): string {
+  let text = '';
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + CHUNK_BYTES));
+  return text;
+}
+
 /** The records of a file, and how many bytes they take; what follows is a torn tail. */
 export function decode(bytes: Uint8Array): { records: unknown[]; wholeBytes: number } {
-  const content = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
+  const content = toBinaryString(bytes);
   const records: unknown[] = [];
   let at = 0;
   while (content.length - at >= HEADER_BYTES) {

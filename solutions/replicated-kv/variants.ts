@@ -9,6 +9,7 @@ const choose = file('choose.ts');
 const client = file('client.ts');
 const primary = file('primary.ts');
 const replica = file('replica.ts');
+const store = file('store.ts');
 const wal = file('wal.ts');
 
 const HEARTBEAT = 'const HEARTBEAT_MS = 50;';
@@ -43,6 +44,42 @@ const variants: readonly Variant[] = [
     name: 'forwarding',
     what: 'A third replica, whose followers pass puts on, and whose gets ask the view service: alternatives/forwarding/solution.ts.',
     edit: FORWARDING,
+  },
+  {
+    name: 'strict',
+    what: 'The reference, but it throws when the grader does what the contract excludes.',
+    edit: [
+      replica('  #serving = 0;', '  #serving = 0;\n  readonly #seen = new Set<string>();'),
+      replica(
+        '  async start(): Promise<void> {',
+        `  #once(what: string): void {
+    if (this.#seen.has(what)) throw new Error(\`\${what} came twice\`);
+    this.#seen.add(what);
+  }
+
+  async start(): Promise<void> {
+    this.#once('start');`,
+      ),
+      replica(
+        '    const ok = epoch > this.#promised;',
+        "    this.#once('the fence of epoch ' + epoch);\n    const ok = epoch > this.#promised;",
+      ),
+      replica(
+        '    const { index } = this.#newEntry(this.#promised, key, value);',
+        `    if (key in {}) throw new Error('every object has the key ' + key);
+    this.#once('the put ' + key + '=' + value);
+    const { index } = this.#newEntry(this.#promised, key, value);`,
+      ),
+      replica(
+        '        } catch {\n          // The next write',
+        "        } catch (error) {\n          if ((error as { code: string }).code !== 'EIO') throw error;\n          // The next write",
+      ),
+      store(
+        '    this.#isIntact = this.#recover();',
+        "    if (this.#isStarted) throw new Error('start came twice');\n    this.#isStarted = true;\n    this.#isIntact = this.#recover();",
+      ),
+      store('  readonly #wal: Wal<Item>;', '  #isStarted = false;\n  readonly #wal: Wal<Item>;'),
+    ],
   },
   {
     name: 'refuses-what-its-disk-refuses',

@@ -7,7 +7,14 @@
 import type { Cluster, Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { AppendArgs, Entry, Epoch, InstallArgs, LogIndex } from '../contract.ts';
-import type { LogMethod, Message, ReplicatedKvContract, ReplyOf, RequestOf } from './types.ts';
+import {
+  endOf,
+  type LogMethod,
+  type Message,
+  type ReplicatedKvContract,
+  type ReplyOf,
+  type RequestOf,
+} from './types.ts';
 
 /** `end` is the last index that the replica has acknowledged to the primary of `epoch`. */
 interface Acknowledgement {
@@ -29,6 +36,9 @@ class AcknowledgementTracker {
   readonly #highestDelivered = new Map<NodeId, LogIndex>();
   /** The last event on each replica that could explain a loss. */
   readonly #lastHazard = new Map<NodeId, { readonly what: string; readonly atMs: number }>();
+  isAsync = false;
+  /** Called with a replica that has just answered a request that was old or did not fit. */
+  onSuspect: (node: NodeId) => void = () => {};
 
   noteSent({ method, body }: RequestOf<LogMethod>): void {
     if (method !== 'append') return;
@@ -59,12 +69,15 @@ class AcknowledgementTracker {
     this.#lastHazard.set(to, { what, atMs });
   }
 
-  noteReply({ method, from, args, body }: ReplyOf<LogMethod>, atMs: number): void {
-    if (!body.ok) return;
+  noteReply(message: ReplyOf<LogMethod>, atMs: number): void {
+    const { from, args, body } = message;
     const { epoch } = args;
-    const { prev, entries = [], snapshot } = args as Partial<AppendArgs & InstallArgs>;
-    const end = (method === 'install' ? snapshot : (entries.at(-1) ?? prev))?.index ?? 0;
+    // In mode async a follower may ignore a snapshot until it learns that its own log is wrong.
+    if (message.method === 'install' && this.isAsync) return;
+    const end = endOf(message).index;
     const before = this.#acks.get(from);
+    if (message.method === 'install' || !body.ok || end < (before?.end ?? 0)) this.onSuspect(from);
+    if (!body.ok) return;
     if (before && (before.epoch > epoch || (before.epoch === epoch && before.end >= end))) return;
     this.#acks.set(from, { epoch, end, atMs });
   }
@@ -131,22 +144,17 @@ export function trackAcknowledgements(): Invariant<ReplicatedKvContract> {
       if (message.kind !== 'request' || !isLogMessage(message)) return;
       trackerOf(context).noteDelivered(message, context.nowMs);
     },
+    onEmit(_node, name, value, context) {
+      if (name === 'view') trackerOf(context).isAsync = value.mode === 'async';
+    },
     onCrash: (node, context: InvariantContext) => trackerOf(context).noteCrash(node, context.nowMs),
   };
 }
 
-/** For a scenario's message filter: checks a replica as soon as it answers an append or install. */
-export function checkReplicaOnReply(
-  cluster: Cluster<ReplicatedKvContract>,
-  message: Message,
-): void {
-  if (message.kind !== 'reply' || !isLogMessage(message)) return;
-  cluster.after(0, () => expectAcknowledgedEntries(cluster, message.from));
-}
-
-export function expectAcknowledgedEntries(
-  cluster: Cluster<ReplicatedKvContract>,
-  node: NodeId,
-): void {
-  trackerOf(cluster).expectRetained(cluster, node);
+/** Checks a replica after each boot, and after each message that could have cut its log. */
+export function watchAcknowledgedEntries(cluster: Cluster<ReplicatedKvContract>): void {
+  const tracker = trackerOf(cluster);
+  const check = (node: NodeId) => cluster.after(0, () => tracker.expectRetained(cluster, node));
+  tracker.onSuspect = check;
+  cluster.onBoot(check);
 }

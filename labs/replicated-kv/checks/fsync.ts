@@ -7,15 +7,7 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import type {
-  AppendArgs,
-  Entry,
-  Epoch,
-  FenceArgs,
-  LogIndex,
-  PutArgs,
-  PutReply,
-} from '../contract.ts';
+import type { Entry, Epoch, LogIndex, Place, PutArgs, PutReply } from '../contract.ts';
 import type { EmitArguments, Message, ReplicatedKvContract } from './types.ts';
 
 /** The time at which a node first received everything up to `upTo`, an index or an epoch. */
@@ -47,9 +39,11 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   readonly #putArrivals = new Map<string, number>();
   readonly #primaries = new Map<Epoch, NodeId>();
   readonly #applied = new Map<LogIndex, Entry>();
+  #isAsync = false;
 
   onEmit(...[, name, value]: EmitArguments): void {
     if (name === 'view') this.#primaries.set(value.epoch, value.primary);
+    if (name === 'view') this.#isAsync ||= value.mode === 'async';
     if (name === 'apply') this.#applied.set(value.index, value);
   }
 
@@ -79,16 +73,14 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   onDeliver({ kind, method, to, body }: Message, { nowMs }: InvariantContext): void {
-    if (kind === 'reply') {
-      if (method === 'view') recordArrival(this.#epochArrivals, to, body.epoch, nowMs);
-      return;
-    }
+    // Any message may tell of an epoch, also in a field that the student has added.
+    const { epoch } = (body ?? {}) as { readonly epoch?: unknown };
+    if (typeof epoch === 'number') recordArrival(this.#epochArrivals, to, epoch, nowMs);
+    if (kind === 'reply') return;
     if (method === 'put') {
       const put = formatPut(body);
       if (!this.#putArrivals.has(put)) this.#putArrivals.set(put, nowMs);
     }
-    if (method !== 'append' && method !== 'install' && method !== 'fence') return;
-    recordArrival(this.#epochArrivals, to, body.epoch, nowMs);
     if (method === 'install') {
       recordArrival(this.#snapshotArrivals, to, body.snapshot.index, nowMs);
     }
@@ -103,11 +95,15 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   onSend({ kind, method, from, args, body }: Message, context: InvariantContext): void {
     if (kind !== 'reply' || method === 'view' || body.ok !== true) return;
     if (method === 'put') this.#checkPut(from, args, body, context);
-    if (method === 'append') this.#checkAppend(from, args, context);
-    if (method === 'fence') this.#checkPromise(from, args, context);
+    if (method === 'append') this.#checkCopy(from, args.entries.at(-1), context);
+    // In mode async a follower may ignore a snapshot until it learns that its own log is wrong.
+    if (method === 'install' && !this.#isAsync) this.#checkCopy(from, args.snapshot, context);
+    // Any ok is a promise. There is no epoch before the first, so that one needs no record.
+    if (method === 'fence' || method === 'append' || method === 'install')
+      if (args.epoch > 1) this.#checkPromise(from, args.epoch, context);
   }
 
-  #checkPromise(from: NodeId, { epoch }: FenceArgs, context: InvariantContext): void {
+  #checkPromise(from: NodeId, epoch: Epoch, context: InvariantContext): void {
     const arrivedMs = firstArrivalMs(this.#epochArrivals.get(from), epoch);
     if (this.#isSynced(from, arrivedMs)) return;
     context.fail({
@@ -133,14 +129,12 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
     );
   }
 
-  #checkAppend(from: NodeId, { entries }: AppendArgs, context: InvariantContext): void {
-    const last = entries.at(-1);
+  #checkCopy(from: NodeId, last: Place | undefined, context: InvariantContext): void {
     // A former primary wrote its own entries without receiving them in a message.
-    if (last === undefined || this.#primaries.get(last.epoch) === from) return;
+    if (!last?.index || this.#primaries.get(last.epoch) === from) return;
     const asEntryMs = this.#entryArrivals.get(from)?.get(entryId(last));
     const inSnapshotMs = firstArrivalMs(this.#snapshotArrivals.get(from), last.index);
-    const arrivedMs =
-      asEntryMs === undefined ? undefined : Math.min(asEntryMs, inSnapshotMs ?? asEntryMs);
+    const arrivedMs = Math.min(...[asEntryMs, inSnapshotMs].filter((ms) => ms !== undefined));
     const what = `index ${last.index} (epoch ${last.epoch})`;
     this.#expectSynced([from], { what, arrivedMs, by: from }, context);
   }
@@ -195,6 +189,6 @@ const firstArrivalMs = (arrivals: readonly Arrival[] | undefined, target: number
   arrivals?.find(({ upTo }) => upTo >= target)?.atMs;
 
 const formatPut = ({ key, value }: PutArgs) => `${key}=${value}`;
-const entryId = ({ index, epoch }: Entry) => `${index} ${epoch}`;
+const entryId = ({ index, epoch }: Place) => `${index} ${epoch}`;
 
 export const fsyncBeforeAck = (): Invariant<ReplicatedKvContract> => new FsyncInvariant();

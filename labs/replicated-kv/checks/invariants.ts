@@ -6,7 +6,10 @@ import { formatSeconds } from '../../kit/format.ts';
 import type { AppendArgs, Entry } from '../contract.ts';
 import { trackAcknowledgements } from './acknowledgements.ts';
 import { fsyncBeforeAck } from './fsync.ts';
+import { snapshotsMatchLog } from './log-history.ts';
 import { wellFormed } from './message-shapes.ts';
+import { promisesKept } from './promises.ts';
+import { mostDataPromoted } from './promotion.ts';
 import { atMostOnce, replicationSafety } from './replication.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
@@ -120,7 +123,10 @@ export const invariants = (): Invariant<ReplicatedKvContract>[] => [
   trackAcknowledgements(),
   inOrder(),
   agreement(),
+  promisesKept(),
+  mostDataPromoted(),
   replicationSafety(),
+  snapshotsMatchLog(),
   fsyncBeforeAck(),
   atMostOnce(),
 ];

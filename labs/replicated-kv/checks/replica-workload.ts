@@ -1,10 +1,17 @@
 /**
  * The workload of parts B to D: it puts and gets through the student's client, records the history,
- * and inspects the replicas. Scenarios use placeholders such as `k1`, which `randomName` maps to
+ * and inspects the replicas. Scenarios use placeholders such as `k1`, which `keyOf` maps to
  * the keys of a run.
  */
 
-import { type Cluster, kv, type NodeId, type RequestOutcome, randomName } from 'faultlab';
+import {
+  type Cluster,
+  kv,
+  type NodeId,
+  type RequestOutcome,
+  randomName,
+  sortNodes,
+} from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import {
@@ -14,17 +21,20 @@ import {
   VIEW_SERVICE,
   type View,
 } from '../contract.ts';
-import { expectAcknowledgedEntries } from './acknowledgements.ts';
+import { watchAcknowledgedEntries } from './acknowledgements.ts';
+import { formatPair, keyOf, toModelValue } from './keys.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
 /** Every client call must end within this time, even under faults. */
-export const ANSWER_WITHIN_MS = 5000;
+export const CALL_WITHIN_MS = 5000;
 /** On a fault-free network, with a primary, a put is acknowledged within this time. */
 export const PUT_WITHIN_MS = 500;
 /** After the loss of the primary, puts are acknowledged again within this time. */
 export const FAILOVER_WITHIN_MS = 3000;
 /** After replicas rejoin or their disks recover, puts are acknowledged again within this time. */
 export const RECOVERY_WITHIN_MS = 4000;
+/** Replicas that reach their primary hold the same within this time. */
+export const CONVERGE_WITHIN_MS = 2000;
 
 type Input =
   | { readonly kind: 'get'; readonly key: string }
@@ -37,6 +47,8 @@ interface PendingCall {
   readonly input: Input;
   readonly callAt: number;
 }
+
+type PendingRead = Omit<PendingCall, 'input'> & { readonly input: { kind: 'read'; key: string } };
 
 export interface Put {
   /** The scenario's placeholder for the key. */
@@ -55,6 +67,8 @@ export class ReplicaWorkload {
   /** All puts, in the order in which they were made. */
   readonly puts: Put[] = [];
   view: View | undefined;
+  /** The reads that have not ended. They are no part of the history, as they may be stale. */
+  readonly #openReads = new Set<PendingRead>();
   #callCount = 0;
   #valueCount = 0;
 
@@ -64,8 +78,7 @@ export class ReplicaWorkload {
     cluster.onEmit((_node, name, value) => {
       if (name === 'view') this.view = value;
     });
-    // After a boot, a replica must still have all that it acknowledged.
-    cluster.onBoot((node) => cluster.after(0, () => expectAcknowledgedEntries(cluster, node)));
+    watchAcknowledgedEntries(cluster);
   }
 
   /** The replicas, without the view service. */
@@ -75,6 +88,16 @@ export class ReplicaWorkload {
 
   get primary(): NodeId {
     return this.view?.primary ?? '';
+  }
+
+  /** Whether there was a failover in mode `async`, after which little is promised. */
+  get mayHaveLostPuts(): boolean {
+    return this.view?.mode === 'async' && this.view.epoch > 1;
+  }
+
+  /** The placeholders of the first few keys that were put, for the final gets and reads. */
+  get firstKeys(): string[] {
+    return [...new Set(this.puts.map(({ keyPlaceholder }) => keyPlaceholder))].slice(0, 8);
   }
 
   others(...excluded: readonly NodeId[]): NodeId[] {
@@ -87,7 +110,7 @@ export class ReplicaWorkload {
   }
 
   put(client: NodeId, name: string, then?: (put: Put) => void, value = this.newValue()): Put {
-    const key = randomName(this.#cluster, name);
+    const key = keyOf(this.#cluster, name);
     const put: Put = {
       keyPlaceholder: name,
       key,
@@ -97,11 +120,16 @@ export class ReplicaWorkload {
       answeredAtMs: 0,
     };
     this.puts.push(put);
-    this.#invoke(client, { kind: 'put', key, value }, [key, value], (result) => {
-      put.result = result as PutResult;
-      put.answeredAtMs = this.#cluster.nowMs;
-      if (then) this.#cluster.after(0, () => then(put));
-    });
+    this.#invoke(
+      client,
+      { kind: 'put', key, value: toModelValue(value) },
+      [key, value],
+      (result) => {
+        put.result = result as PutResult;
+        put.answeredAtMs = this.#cluster.nowMs;
+        if (then) this.#cluster.after(0, () => then(put));
+      },
+    );
     return put;
   }
 
@@ -111,9 +139,19 @@ export class ReplicaWorkload {
   }
 
   get(client: NodeId, name: string, then?: (result: ReadResult) => void): void {
-    const key = randomName(this.#cluster, name);
+    const key = keyOf(this.#cluster, name);
     this.#invoke(client, { kind: 'get', key }, [key], (result) => {
       if (then) this.#cluster.after(0, () => then(result as ReadResult));
+    });
+  }
+
+  read(client: NodeId, key: string, replica: NodeId, then: (result: ReadResult) => void): void {
+    const call = { client, input: { kind: 'read', key }, callAt: this.#cluster.nowMs } as const;
+    this.#openReads.add(call);
+    this.#cluster.request(client, 'read', [key, replica], (outcome) => {
+      this.#openReads.delete(call);
+      this.#expectValidResult(client, 'read', outcome.ok ? outcome.value : outcome);
+      if (outcome.ok) then(outcome.value);
     });
   }
 
@@ -133,8 +171,8 @@ export class ReplicaWorkload {
     this.#history.invoke(call);
     cluster.request(client, input.kind, args, (outcome) => {
       const result = (outcome.ok ? outcome.value : undefined) as Result;
-      this.expectValidResult(client, input.kind, result ?? outcome);
-      const output = 'value' in result ? { value: result.value ?? '' } : {};
+      this.#expectValidResult(client, input.kind, result ?? outcome);
+      const output = 'value' in result ? { value: toModelValue(result.value) } : {};
       if (result.ok) this.#history.complete(call, output);
       else if (input.kind === 'get') this.#history.discard(call);
       else if (result.error === 'unavailable') this.#history.complete(call, output, 'fail');
@@ -143,7 +181,7 @@ export class ReplicaWorkload {
     });
   }
 
-  expectValidResult(client: NodeId, what: 'put' | 'get' | 'read', result: unknown): void {
+  #expectValidResult(client: NodeId, what: 'put' | 'get' | 'read', result: unknown): void {
     const completed = result as Result | undefined;
     const errors = what === 'put' ? ['maybe', 'unavailable'] : ['behind', 'unavailable'];
     const isValid = completed?.ok
@@ -179,6 +217,28 @@ export class ReplicaWorkload {
     });
   }
 
+  /** Retries a get until it is answered. A new primary may need a put first, which `writer` makes. */
+  expectGet(client: NodeId, name: string, situation: string, writer = client): void {
+    const startMs = this.#cluster.nowMs;
+    let last: ReadResult | undefined;
+    const retry = () =>
+      this.get(client, name, (result) => {
+        last = result;
+        if (result.ok) return;
+        this.put(writer, 'nudge');
+        this.#cluster.after(20, retry);
+      });
+    retry();
+    if (this.#cluster.runUntil(() => last?.ok === true, FAILOVER_WITHIN_MS)) return;
+    this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'no-get',
+      rule: 'While puts are acknowledged, gets are answered (handout, The contract)',
+      evidence: `${situation}: no get of ${client} was answered from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(last) ?? 'open'}; ${this.describe()}`,
+      lookAt: 'whom does the client ask, and what does that replica wait for before it answers?',
+    });
+  }
+
   /** The values that a replica would have as primary. */
   contents(node: NodeId): Readonly<Record<string, string>> {
     let outcome: RequestOutcome | undefined;
@@ -211,13 +271,11 @@ export class ReplicaWorkload {
     const [a, b] = [this.contents(id), this.contents(other)];
     const keys = [...new Set([...Object.keys(a), ...Object.keys(b)])].sort();
     const key = keys.find((name) => a[name] !== b[name]) ?? '';
-    const has = (value: string | undefined) =>
-      value === undefined ? `no ${key}` : `${key}=${value}`;
-    return `${id} has ${has(a[key])}, ${other} has ${has(b[key])}`;
+    return `${id} has ${formatPair(key, a[key])}, ${other} has ${formatPair(key, b[key])}`;
   }
 
   /** Checks that these replicas converge within `withinMs`. */
-  expectConverged(nodes: readonly NodeId[] = this.replicas, withinMs = 2000): void {
+  expectConverged(nodes: readonly NodeId[] = this.replicas, withinMs = CONVERGE_WITHIN_MS): void {
     const startMs = this.#cluster.nowMs;
     const text = (node: NodeId) => {
       const contents = this.contents(node);
@@ -233,14 +291,14 @@ export class ReplicaWorkload {
       kind: 'liveness',
       ruleId: 'not-caught-up',
       rule: 'All replicas in reach of the primary come to hold the same (handout, The contract)',
-      evidence: `${formatSeconds(withinMs)} after everything was mended, ${this.#describeDifference(other, nodes[0] as NodeId)}; ${this.describe()}`,
+      evidence: `after ${formatSeconds(withinMs)} in reach of the primary, ${this.#describeDifference(other, nodes[0] as NodeId)}; ${this.describe()}`,
       lookAt: 'what does the primary send to a follower whose log is not what it expected?',
     });
   }
 
   describe(): string {
     const { epoch, primary } = this.view ?? {};
-    const states = this.replicas.map((node) => {
+    const states = sortNodes(this.replicas).map((node) => {
       const state = this.#cluster.inspect(node);
       if (state === undefined) return `${node} is down`;
       const { role, lastIndex, commit } = state;
@@ -252,17 +310,18 @@ export class ReplicaWorkload {
   /** Waits until all calls have ended. */
   awaitPendingCalls(): void {
     const { nowMs } = this.#cluster;
-    if (this.#cluster.runUntil(() => this.#history.pending.size === 0, ANSWER_WITHIN_MS)) {
+    const openCount = () => this.#history.pending.size + this.#openReads.size;
+    if (this.#cluster.runUntil(() => openCount() === 0, CALL_WITHIN_MS)) {
       this.#cluster.run(1);
       return;
     }
-    const [first] = this.#history.pending;
+    const [first] = [...this.#history.pending, ...this.#openReads];
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every call of a client ends within 5 s (handout, The contract)',
-      evidence: `${this.#history.pending.size} calls are open at ${formatSeconds(nowMs + ANSWER_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
-      lookAt: 'which promise does nobody settle when the primary changes?',
+      evidence: `${openCount()} calls are open at ${formatSeconds(nowMs + CALL_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
+      lookAt: 'what does this call wait for, and what ends the wait if that never comes?',
     });
   }
 

@@ -1,40 +1,21 @@
 /**
  * Checks the replication protocol on the wire: a copy counts only once its replica has acknowledged
- * it, acknowledged entries stay, and epoch promises are kept. Reading the messages catches a false
- * claim when it is made, before it does any damage.
+ * it. Reading the messages catches a false claim when it is made, before it does any damage.
  */
 
-import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import type { AppendArgs, Entry, Epoch, InstallArgs, LogIndex, Mode, Place } from '../contract.ts';
-import type {
-  EmitArguments,
-  LogMethod,
-  Message,
-  ReplicatedKvContract,
-  ReplyOf,
-  RequestOf,
+import type { Entry, Epoch, LogIndex, Mode } from '../contract.ts';
+import { logHistory } from './log-history.ts';
+import {
+  type EmitArguments,
+  endOf,
+  type LogMethod,
+  type Message,
+  type ReplicatedKvContract,
+  type ReplyOf,
+  type RequestOf,
 } from './types.ts';
-
-/** A replica's acknowledgement that it has the log of the primary of `epoch` up to `end`. */
-interface Acknowledgement {
-  readonly epoch: Epoch;
-  readonly end: Place;
-  readonly atMs: number;
-}
-
-/**
- * A promise to accept nothing from an earlier epoch. Accepting an append or snapshot implies one.
- */
-interface EpochPromise {
-  readonly epoch: Epoch;
-  /** Describes how the promise was made, as in `promised itself to epoch 2`. */
-  readonly description: string;
-  /** The highest log index that the replica has reported in this epoch. */
-  readonly upTo: LogIndex;
-}
-
-const NO_PROMISE: EpochPromise = { epoch: 0, description: '', upTo: 0 };
 
 class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
   readonly name = 'copies';
@@ -42,53 +23,27 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
   readonly #modes = new Map<Epoch, Set<Mode>>();
   #replicas: readonly NodeId[] = [];
   readonly #primaries = new Map<Epoch, NodeId>();
-  /** The highest acknowledgement of each replica in each epoch. */
-  readonly #acks = new Map<string, Acknowledgement>();
-  /** Each replica's acknowledgement in its latest epoch. */
-  readonly #latestAcks = new Map<NodeId, Acknowledgement>();
-  /**
-   * The receiver's promise when each request was delivered. The key is the request's arguments
-   * object, which its reply shares.
-   */
-  readonly #promiseAtDelivery = new Map<unknown, EpochPromise>();
-  readonly #promised = new Map<NodeId, EpochPromise>();
-  /** The latest epoch in which each replica received an append or snapshot. */
-  readonly #highestEpochs = new Map<NodeId, Epoch>();
-  readonly #entries = new Map<LogIndex, Entry>();
+  /** The highest index that each replica has acknowledged in each epoch. */
+  readonly #acks = new Map<string, LogIndex>();
   /** No entry above this index can be known to be committed. */
   #committable = 0;
 
-  onEmit(...[, name, value, context]: EmitArguments): void {
-    if (name === 'apply') this.#entries.set(value.index, value);
+  onEmit(...[node, name, value, context]: EmitArguments): void {
+    if (name === 'apply' || name === 'restore') this.#checkApply(node, value.index, context);
     if (name !== 'view') return;
     const { epoch, mode, primary, replicas } = value;
-    const modes = this.#modes.get(epoch) ?? new Set();
-    if (modes.size === 0 && epoch > 1) {
-      const promisers = replicas.filter((replica) => this.#promised.get(replica)?.epoch === epoch);
-      context.note(
-        `v1 names ${primary} for epoch ${epoch}; ${promisers.join(' and ')} have promised`,
-      );
-    }
-    this.#modes.set(epoch, modes.add(mode));
+    this.#modes.set(epoch, (this.#modes.get(epoch) ?? new Set<Mode>()).add(mode));
     this.#primaries.set(epoch, primary);
     this.#replicas = replicas;
-  }
-
-  onDeliver({ kind, method, to, body }: Message): void {
-    if (kind !== 'request' || (method !== 'append' && method !== 'install')) return;
-    const { epoch } = body;
-    this.#highestEpochs.set(to, Math.max(epoch, this.#highestEpochs.get(to) ?? 0));
-    if (!this.#promiseAtDelivery.has(body))
-      this.#promiseAtDelivery.set(body, this.#promised.get(to) ?? NO_PROMISE);
+    if (mode === 'async') this.#committable = Number.POSITIVE_INFINITY;
   }
 
   onSend(message: Message, context: InvariantContext): void {
     const { kind, method } = message;
     if (method === 'append' || method === 'install') {
-      if (kind === 'reply') this.#onAcknowledgement(message, context);
+      if (kind === 'reply') this.#onAcknowledgement(message);
       else this.#checkCommit(message, context);
     } else if (kind === 'reply' && method === 'put') this.#checkPut(message, context);
-    else if (kind === 'reply' && method === 'fence') this.#onFence(message, context);
   }
 
   /** The number of followers that must have a copy in this epoch. It is 0 in mode `async`. */
@@ -99,41 +54,27 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     return modes.has('quorum') ? Math.ceil(followers / 2) : followers;
   }
 
-  #onAcknowledgement(
-    { method, from, args, body }: ReplyOf<LogMethod>,
-    context: InvariantContext,
-  ): void {
+  #onAcknowledgement(message: ReplyOf<LogMethod>): void {
+    const { from, args, body } = message;
     const { epoch } = args;
-    const reply = body;
-    if (!reply.ok) return;
-    const end = endOf(method, args);
-    const promised = this.#promiseAtDelivery.get(args) ?? NO_PROMISE;
-    // A replica may acknowledge entries of an old epoch that it already has, provided that the
-    // reply carries the newer epoch that it has promised.
-    const known = this.#promised.get(from)?.upTo ?? 0;
-    const hasAccepted = end.index > known || reply.epoch < promised.epoch;
-    if (epoch < promised.epoch && hasAccepted) {
-      context.fail({
-        kind: 'safety',
-        ruleId: 'promise-forgotten',
-        rule: 'A promise to a new epoch is durable before it is announced, and kept (contract, FenceReply)',
-        evidence: `${from} had ${promised.description}; at ${formatSeconds(context.nowMs)} it said ok to an ${method} of epoch ${epoch}`,
-        lookAt: 'where is the promise, and who looks at it before anything is taken?',
-      });
-    }
-    const description = `said ok to an ${method} of epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
-    this.#recordPromise(from, { epoch, description, upTo: end.index });
-    const before = this.#acks.get(`${from} ${epoch}`);
-    if (before === undefined || before.end.index <= end.index) {
-      this.#acks.set(`${from} ${epoch}`, { epoch, end, atMs: context.nowMs });
-    }
-    const latest = this.#acks.get(`${from} ${epoch}`) as Acknowledgement;
-    if ((this.#latestAcks.get(from)?.epoch ?? 0) <= epoch) this.#latestAcks.set(from, latest);
-    const needed = this.#followersNeeded(epoch);
-    if (needed === 0) this.#committable = Number.POSITIVE_INFINITY;
-    const ends = this.#replicas.map((node) => this.#acks.get(`${node} ${epoch}`)?.end.index ?? 0);
-    const replicatedIndex = ends.sort((a, b) => b - a)[needed - 1] ?? 0;
+    const { index } = endOf(message);
+    if (!body.ok || index <= (this.#acks.get(`${from} ${epoch}`) ?? -1)) return;
+    this.#acks.set(`${from} ${epoch}`, index);
+    const ends = this.#replicas.map((node) => this.#acks.get(`${node} ${epoch}`) ?? 0);
+    const replicatedIndex = ends.sort((a, b) => b - a)[this.#followersNeeded(epoch) - 1] ?? 0;
     this.#committable = Math.max(this.#committable, replicatedIndex);
+  }
+
+  #checkApply(node: NodeId, index: LogIndex, context: InvariantContext): void {
+    if (index <= this.#committable || this.#modes.size === 0) return;
+    const epoch = Math.max(...this.#modes.keys());
+    context.fail({
+      kind: 'safety',
+      ruleId: 'commit-too-early',
+      rule: 'What is applied has as many copies as the mode demands (contract, apply and Mode)',
+      evidence: `${node} had applied everything up to index ${index} at ${formatSeconds(context.nowMs)}; in epoch ${epoch} ${this.#describeCopies(epoch, this.#primaries.get(epoch))}`,
+      lookAt: 'what told this replica that the entry is committed, and whose copies were counted?',
+    });
   }
 
   #checkCommit({ method, from, body }: RequestOf<LogMethod>, context: InvariantContext): void {
@@ -152,11 +93,9 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   #checkPut({ from, args, body }: ReplyOf<'put'>, context: InvariantContext): void {
-    const reply = body;
-    const entry = reply.ok ? this.#entries.get(reply.version) : undefined;
-    if (!entry) return;
     const { key, value } = args;
-    if (entry.key !== key || entry.value !== value) return; // reported by the rule `acknowledged`
+    const entry = body.ok ? logHistory(context).entryOf(args, body.version) : undefined;
+    if (entry === undefined) return; // reported by the rule `acknowledged`
     const primary = this.#primaries.get(entry.epoch);
     const holders = this.#replicas.filter(
       (node) => node !== primary && this.#hasEntry(node, entry),
@@ -181,52 +120,18 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     return [...this.#modes.keys()].some((later) => {
       if (later < epoch) return false;
       const witnesses = this.#primaries.get(later) === node ? this.#replicas : [node];
-      return witnesses.some(
-        (witness) => (this.#acks.get(`${witness} ${later}`)?.end.index ?? 0) >= index,
-      );
+      return witnesses.some((witness) => (this.#acks.get(`${witness} ${later}`) ?? 0) >= index);
     });
-  }
-
-  #onFence({ from, args, body }: ReplyOf<'fence'>, context: InvariantContext): void {
-    const { epoch } = args;
-    const { ok, last } = body;
-    if (!ok) return;
-    const description = `promised itself to epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
-    this.#recordPromise(from, { epoch, description, upTo: last.index });
-    const ack = this.#latestAcks.get(from);
-    if (!ack || (this.#highestEpochs.get(from) ?? 0) > ack.epoch || last.index >= ack.end.index)
-      return;
-    context.fail({
-      kind: 'safety',
-      ruleId: 'fence-too-low',
-      rule: 'A replica answers a fence with the end of its log, committed or not (contract, FenceReply)',
-      evidence: `at ${formatSeconds(ack.atMs)} ${from} said that it had everything up to index ${ack.end.index}; at ${formatSeconds(context.nowMs)} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
-      lookAt: 'an entry that is on this disk and not known to be committed: who may count on it?',
-    });
-  }
-
-  #recordPromise(node: NodeId, promised: EpochPromise): void {
-    const before = this.#promised.get(node) ?? NO_PROMISE;
-    if (promised.epoch < before.epoch) return;
-    const { epoch, description } = promised.epoch > before.epoch ? promised : before;
-    const upTo = Math.max(promised.upTo, promised.epoch > before.epoch ? 0 : before.upTo);
-    this.#promised.set(node, { epoch, description, upTo });
   }
 
   #describeCopies(epoch: Epoch, primary: NodeId | undefined): string {
     const others = this.#replicas.filter((node) => node !== primary);
-    const descriptions = others.map((node) => {
+    const descriptions = sortNodes(others).map((node) => {
       const ack = this.#acks.get(`${node} ${epoch}`);
-      return `${node} had confirmed ${ack ? `up to index ${ack.end.index}` : 'nothing'}`;
+      return `${node} had confirmed ${ack === undefined ? 'nothing' : `up to index ${ack}`}`;
     });
     return descriptions.join(', ');
   }
-}
-
-function endOf(method: string, args: unknown): Place {
-  if (method === 'install') return (args as InstallArgs).snapshot;
-  const { prev, entries } = args as AppendArgs;
-  return entries.at(-1) ?? prev;
 }
 
 /** No put is applied twice: a client may retry only after `not-primary`. */

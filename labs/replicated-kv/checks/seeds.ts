@@ -7,10 +7,15 @@ export const DISK_DAMAGE = { test: 4, grade: 30 };
 /** Crashes and failed fsyncs at random times. */
 export const DISK_RACES = { test: 6, grade: 60 };
 /** Scenarios with a random plan, by part. */
-export const RANDOM_A = { test: 10, grade: 100 };
+export const RANDOM_A = { test: 5, grade: 100 };
 export const RANDOM_B = { test: 8, grade: 60 };
-export const RANDOM_C = { test: 12, grade: 100 };
-export const RANDOM_D = { test: 10, grade: 80 };
+export const RANDOM_C = { test: 6, grade: 100 };
+export const RANDOM_D = { test: 4, grade: 80 };
+/** Swarms, by part. */
+export const SWARM_A = { test: 40, grade: 200 };
+export const SWARM_B = { test: 10, grade: 60 };
+export const SWARM_C = { test: 30, grade: 150 };
+export const SWARM_D = { test: 12, grade: 80 };
 /** Sweeps, which run each seed once for every crash point. */
 export const STORE_SWEEP = { test: 2, grade: 12 };
 export const REPLICA_SWEEP = { test: 2, grade: 6 };

@@ -4,10 +4,11 @@
  * claims.
  */
 
-import { type Cluster, type DescribedOperation, type NodeId, randomName } from 'faultlab';
+import type { Cluster, DescribedOperation, NodeId } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Entry, ReadResult } from '../contract.ts';
+import { formatText, keyOf } from './keys.ts';
 import { type Put, replicaWorkload } from './replica-workload.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
@@ -21,13 +22,18 @@ interface Observation {
 export class SessionWorkload {
   readonly #cluster: Cluster<ReplicatedKvContract>;
   readonly #log = new Map<number, Entry>();
+  /** The index of each put, by `key=value`. */
+  readonly #indexes = new Map<string, number>();
   readonly #observed = new Map<NodeId, Observation>();
+  #hasRead = false;
   answered = 0;
 
   constructor(cluster: Cluster<ReplicatedKvContract>) {
     this.#cluster = cluster;
     cluster.onEmit((_node, name, value) => {
-      if (name === 'apply') this.#log.set(value.index, value);
+      if (name !== 'apply') return;
+      this.#log.set(value.index, value);
+      this.#indexes.set(`${value.key}=${value.value}`, value.index);
     });
   }
 
@@ -49,30 +55,36 @@ export class SessionWorkload {
     return { client, callAtMs, returnAtMs: this.#cluster.nowMs, text };
   }
 
-  put(client: NodeId, name: string, then?: (put: Put) => void): Put {
+  put(client: NodeId, name: string, then?: (put: Put) => void, value?: string): Put {
     const { nowMs } = this.#cluster;
-    return replicaWorkload(this.#cluster).put(client, name, (put) => {
-      if (put.result?.ok) {
-        const { version } = put.result;
-        const text = `put ${put.key} "${put.value}" → version ${version}`;
-        this.#observe(
-          version,
-          `its put of ${put.key}`,
-          this.#describeOperation(client, nowMs, text),
-        );
-      }
-      then?.(put);
-    });
+    return replicaWorkload(this.#cluster).put(
+      client,
+      name,
+      (put) => {
+        if (put.result?.ok) {
+          const { version } = put.result;
+          const text = `put ${put.key} "${put.value}" → version ${version}`;
+          this.#observe(
+            version,
+            `its put of ${put.key}`,
+            this.#describeOperation(client, nowMs, text),
+          );
+        }
+        then?.(put);
+      },
+      value,
+    );
   }
 
   get(client: NodeId, name: string, then?: () => void): void {
     const { nowMs } = this.#cluster;
-    const key = randomName(this.#cluster, name);
+    const key = keyOf(this.#cluster, name);
     replicaWorkload(this.#cluster).get(client, name, (result) => {
       if (result.ok) {
         const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
+        // The value shows how far the primary was, whatever version it names.
         this.#observe(
-          result.version,
+          Math.max(result.version, this.#indexes.get(`${key}=${result.value}`) ?? 0),
           `its get of ${key}`,
           this.#describeOperation(client, nowMs, text),
         );
@@ -83,15 +95,15 @@ export class SessionWorkload {
 
   read(client: NodeId, name: string, replica: NodeId, then?: (result: ReadResult) => void): void {
     const cluster = this.#cluster;
-    const key = randomName(cluster, name);
+    const key = keyOf(cluster, name);
     const observed = this.#observed.get(client);
     const { nowMs } = cluster;
-    cluster.request(client, 'read', [key, replica], (outcome) => {
-      const result = (outcome.ok ? outcome.value : outcome) as ReadResult;
-      replicaWorkload(cluster).expectValidResult(client, 'read', result);
-      if (result.ok) {
+    const workload = replicaWorkload(cluster);
+    this.#hasRead = true;
+    workload.read(client, key, replica, (result) => {
+      if (result.ok && !workload.mayHaveLostPuts) {
         const { value, version } = result;
-        const text = `read ${key} from ${replica} → ${JSON.stringify(value)}, version ${version}`;
+        const text = `read ${formatText(key)} from ${replica} → ${JSON.stringify(value)}, version ${version}`;
         this.#check(key, replica, observed, result, this.#describeOperation(client, nowMs, text));
       }
       if (then) cluster.after(0, () => then(result));
@@ -112,7 +124,7 @@ export class SessionWorkload {
         kind: 'safety',
         ruleId: 'session',
         rule: 'A session reads its own writes, and never goes back (contract, ClientLike.read)',
-        evidence: `${client} knew of version ${observed.version} from ${observed.source}; ${replica} answered its read of ${key} with ${JSON.stringify(value)} of version ${version} at ${at}`,
+        evidence: `${client} knew of version ${observed.version} from ${observed.source}; ${replica} answered its read of ${formatText(key)} with ${JSON.stringify(value)} of version ${version} at ${at}`,
         core: [observed.operation, { ...operation, isCulprit: true }],
         lookAt: 'what does the client remember, and what does the replica do with it?',
         picture: lastCallsOf(this.#cluster, client),
@@ -122,11 +134,22 @@ export class SessionWorkload {
       kind: 'safety',
       ruleId: 'wrong-version',
       rule: 'A replica answers a read with what is committed up to its version (contract, ReadReply)',
-      evidence: `${replica} answered ${client}'s read of ${key} with ${JSON.stringify(value)} of version ${version} at ${at}; at that version it is ${JSON.stringify(expected)}`,
+      evidence: `${replica} answered ${client}'s read of ${formatText(key)} with ${JSON.stringify(value)} of version ${version} at ${at}; at that version it is ${JSON.stringify(expected)}`,
       lookAt: 'which entries may a replica show, and which not yet?',
     });
     this.answered++;
-    this.#observe(version, `a read of ${key} from ${replica}`, operation);
+    this.#observe(version, `a read of ${formatText(key)} from ${replica}`, operation);
+  }
+
+  /** If the run has reads, checks that each replica comes to serve `last`, and the keys before it. */
+  readAgain(last: Put): void {
+    if (!this.#hasRead) return;
+    const workload = replicaWorkload(this.#cluster);
+    for (const replica of workload.replicas) {
+      this.expectRead(last.client, last, replica, 'all replicas hold the same');
+      for (const key of workload.firstKeys) this.read(last.client, key, replica);
+    }
+    workload.awaitPendingCalls();
   }
 
   /** Retries a read until it returns the value of `put`, and fails the run after a second. */

@@ -3,9 +3,20 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Mode } from '../contract.ts';
-import type { Put } from './replica-workload.ts';
-import { FAILOVER_WITHIN_MS, replicaWorkload } from './replica-workload.ts';
+import { expectSmallDisk, PUTS_PER_COMPACTION_MAX, repeatUntilCompacted } from './costs.ts';
+import { FAILOVER_WITHIN_MS, type Put, replicaWorkload } from './replica-workload.ts';
 import type { ReplicatedKvContract } from './types.ts';
+
+/** Longer than the usual time between two heartbeats. */
+const SLOW_BOOT_MS = 100;
+const USUAL_WRITE_MS = 0.1;
+const PUTS_PER_ROUND = 10;
+/** A primary may keep this many entries in memory after a compaction, for followers that lag. */
+const RETAINED_ENTRIES = 110;
+
+/** The number of copies, the primary's included, that a put needs. */
+export const copiesNeeded = (mode: Mode, replicaCount: number): number =>
+  ({ async: 1, quorum: Math.floor(replicaCount / 2) + 1, sync: replicaCount })[mode];
 
 /** Cuts both directions of a link. */
 export function cutLink(cluster: Cluster<ReplicatedKvContract>, a: NodeId, b: NodeId): void {
@@ -31,6 +42,19 @@ export function powerCycle(cluster: Cluster<ReplicatedKvContract>, node: NodeId)
   cluster.onCrash(node, 'lose');
   cluster.crash(node);
   cluster.restart(node);
+}
+
+/** Makes the disk operations that a node begins now slow, until the returned function is called. */
+export function slowDownBoot(cluster: Cluster, node: NodeId, readMs = SLOW_BOOT_MS): () => void {
+  cluster.disk(node, { writeMs: readMs });
+  return () => cluster.disk(node, { writeMs: USUAL_WRITE_MS });
+}
+
+/** Restarts a node so that requests arrive while it still reads its log. */
+export function restartSlowly(cluster: Cluster, node: NodeId, readMs?: number): void {
+  const restore = slowDownBoot(cluster, node, readMs);
+  cluster.restart(node);
+  restore();
 }
 
 /** Power-cycles all replicas and isolates every node, so that each has only what is on its disk. */
@@ -70,4 +94,39 @@ export function awaitNextView(cluster: Cluster<ReplicatedKvContract>, epoch: num
     evidence: `no view after epoch ${epoch} within ${formatSeconds(FAILOVER_WITHIN_MS)}: ${workload.describe()}`,
     lookAt: 'which replica can promise itself to the new epoch, and does it say so?',
   });
+}
+
+/** Checks that the primary has every acknowledged put to a key that was put once. */
+export function expectNothingLost(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const isOnly = (put: Put) =>
+    workload.puts.every((other) => other === put || other.key !== put.key);
+  const [lost] = workload.missingPuts(workload.primary, workload.puts.filter(isOnly));
+  cluster.expect(lost === undefined, {
+    kind: 'safety',
+    ruleId: 'lost-in-failover',
+    rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
+    evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.answeredAtMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
+    lookAt: 'which of the reported logs has everything?',
+  });
+}
+
+/** Overwrites four keys until a primary has dropped entries, so that a follower needs a snapshot. */
+export function putUntilCompacted(
+  cluster: Cluster<ReplicatedKvContract>,
+  client: NodeId,
+  node = replicaWorkload(cluster).primary,
+): void {
+  const workload = replicaWorkload(cluster);
+  const round = () => {
+    for (let i = 0; i < PUTS_PER_ROUND; i++)
+      workload.put(client, `hot${1 + (i % 4)}`, undefined, workload.newValue(100));
+    workload.awaitPendingCalls();
+  };
+  workload.expectPut(client, 'hot1', `${node} is primary`, FAILOVER_WITHIN_MS);
+  const roundsMax = PUTS_PER_COMPACTION_MAX / PUTS_PER_ROUND;
+  const rounds = repeatUntilCompacted(cluster, { node, roundsMax, round });
+  if (rounds === undefined)
+    expectSmallDisk(cluster, node, `after ${PUTS_PER_COMPACTION_MAX} puts without a compaction`);
+  for (let i = rounds ?? roundsMax; i < RETAINED_ENTRIES / PUTS_PER_ROUND; i++) round();
 }

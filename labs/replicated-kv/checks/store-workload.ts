@@ -1,14 +1,19 @@
 /**
  * The workload of part A: it calls `put` and `get` on the stores directly, restarts a store that
- * has crashed, and records the history. Scenarios use placeholders such as `k1`, which `randomName`
- * maps to the keys of a run.
+ * has crashed, and records the history. Scenarios use placeholders such as `k1`, which `keyOf` maps
+ * to the keys of a run.
  */
 import { type Cluster, kv, type NodeId, type Operation, randomName } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
+import { formatPair, keyOf, numberedKeys, toModelValue } from './keys.ts';
 
 /** A put or get on a store that is up, with a disk that works, ends within this time. */
 export const ANSWER_WITHIN_MS = 1000;
+/** A store takes puts again this long after an fsync that failed once. */
+export const RETRY_AFTER_MS = 100;
+/** A store takes puts again this long after its disk has recovered from anything else. */
+export const DISK_RECOVERY_MS = 4000;
 /** How long a store that crashed stays down. */
 const DOWN_MS = 5;
 
@@ -39,6 +44,8 @@ export class StoreWorkload {
   /** The acknowledged puts by store, key and value, and for each key the one that began last. */
   readonly #acknowledgedPuts = new Map<string, AcknowledgedPut>();
   readonly #latestPuts = new Map<string, AcknowledgedPut>();
+  /** The placeholders of the keys that were put, by store. */
+  readonly #placeholders = new Map<NodeId, Set<string>>();
   /** When an fsync was last made to fail, by store. */
   readonly #failedAt = new Map<NodeId, number>();
   /** The question to ask about lost data, if it differs from the scenario's own. */
@@ -64,12 +71,13 @@ export class StoreWorkload {
   }
 
   put(store: NodeId, name: string, then?: PendingCall['then'], value = this.newValue()): void {
-    const key = randomName(this.#cluster, name);
+    const key = keyOf(this.#cluster, name);
+    this.#placeholders.set(store, (this.#placeholders.get(store) ?? new Set<string>()).add(name));
     this.#invoke(store, { kind: 'put', key, value }, [key, value], then);
   }
 
   get(store: NodeId, name: string, then?: PendingCall['then']): void {
-    const key = randomName(this.#cluster, name);
+    const key = keyOf(this.#cluster, name);
     this.#invoke(store, { kind: 'get', key }, [key], then);
   }
 
@@ -122,7 +130,7 @@ export class StoreWorkload {
       if (reply.ok) this.acknowledged++;
       else this.refused++;
     }
-    const value = reply.ok && 'value' in reply ? { value: reply.value ?? '' } : {};
+    const value = reply.ok && 'value' in reply ? { value: toModelValue(reply.value) } : {};
     const { client, callAt, input } = pending;
     if (input.kind === 'put' && reply.ok)
       this.#recordAcknowledged(store, input.key, input.value, callAt);
@@ -130,7 +138,7 @@ export class StoreWorkload {
     this.#history.push({
       client,
       callAt,
-      input: { ...input, key: `${store} ${input.key}` },
+      input: toModelInput(store, input),
       output: value,
       outcome: reply.ok ? 'ok' : 'unknown',
       returnAt: reply.ok ? this.#cluster.nowMs : Number.POSITIVE_INFINITY,
@@ -155,7 +163,7 @@ export class StoreWorkload {
       kind: 'safety',
       ruleId: 'durability',
       rule: 'Durability: what was acknowledged is found by every later get (contract, StoreLike.put)',
-      evidence: `${store} acknowledged ${key}=${latest.value} at ${formatSeconds(latest.returnAt)}; a get at ${formatSeconds(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
+      evidence: `${store} acknowledged ${formatPair(key, latest.value)} at ${formatSeconds(latest.returnAt)}; a get at ${formatSeconds(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
       ...(this.#lookAt ? { lookAt: this.#lookAt } : {}),
     });
   }
@@ -171,6 +179,11 @@ export class StoreWorkload {
   failFsync(store: NodeId): void {
     this.#failedAt.set(store, this.#cluster.nowMs);
     this.#cluster.failNextFsync(store);
+  }
+
+  failAllFsyncs(store: NodeId, forMs: number): void {
+    this.#failedAt.set(store, this.#cluster.nowMs);
+    this.#cluster.failFsyncs(store, forMs);
   }
 
   /** Fails some of the store's next fsyncs: `[1, 3]` fails the first and the third. */
@@ -201,7 +214,7 @@ export class StoreWorkload {
     const pending = [...(this.#pending.get(store) ?? [])];
     this.#pending.set(store, new Set());
     for (const { client, callAt, input, then } of pending) {
-      const storeInput = { ...input, key: `${store} ${input.key}` };
+      const storeInput = toModelInput(store, input);
       const returnAt = Number.POSITIVE_INFINITY;
       this.#history.push({ client, callAt, input: storeInput, outcome: 'unknown', returnAt });
       this.#cluster.after(0, () => then(undefined));
@@ -257,7 +270,7 @@ export class StoreWorkload {
         cluster.run(DOWN_MS);
         cluster.restart(store);
         // Later puts would hide what is lost.
-        for (let key = 1; key <= keys; key++) this.get(store, `k${key}`);
+        for (const key of numberedKeys(keys)) this.get(store, key);
       } else if (activeCallers > 0 && this.acknowledged + this.refused === acknowledged + refused) {
         this.failStuck(store, sinceMs);
       }
@@ -270,17 +283,16 @@ export class StoreWorkload {
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every put and get of a store that is up is answered (contract, StoreLike)',
-      evidence: `${store} answered no put from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}; ${first?.input.kind} ${first?.input.key} has been open since ${formatSeconds(first?.callAt ?? 0)}`,
+      evidence: `${store} answered nothing from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}; ${first?.input.kind} ${first?.input.key} has been open since ${formatSeconds(first?.callAt ?? 0)}`,
       lookAt: 'who waits, and for what: an fsync, a batch, or a promise that nobody resolves?',
     });
   }
 
-  /** Waits until the store has answered all pending calls. */
+  /** Waits until the store has answered all pending calls, or has crashed. */
   awaitPendingCalls(store: NodeId): void {
     const sinceMs = this.#cluster.nowMs;
-    const pending = () => this.#pending.get(store)?.size ?? 0;
-    if (!this.#cluster.runUntil(() => pending() === 0, ANSWER_WITHIN_MS))
-      this.failStuck(store, sinceMs);
+    const isIdle = () => !this.#pending.get(store)?.size || !this.#cluster.isUp(store);
+    if (!this.#cluster.runUntil(isIdle, ANSWER_WITHIN_MS)) this.failStuck(store, sinceMs);
     this.#cluster.run(0.01);
   }
 
@@ -295,10 +307,20 @@ export class StoreWorkload {
   /** Reads the first `keys` keys of the store, and checks the whole history. */
   readAndCheckKeys(store: NodeId, keys: number, lookAt?: string): void {
     this.#lookAt = lookAt;
-    for (let key = 1; key <= keys; key++) this.get(store, `k${key}`);
+    for (const key of numberedKeys(keys)) this.get(store, key);
     this.awaitPendingCalls(store);
     this.#lookAt = undefined;
     this.expectLinearizable();
+  }
+
+  /** The placeholders of all keys that were put on a store. */
+  keysOf(store: NodeId): string[] {
+    return [...(this.#placeholders.get(store) ?? [])];
+  }
+
+  readAllKeys(store: NodeId): void {
+    for (const key of this.keysOf(store)) this.get(store, key);
+    this.awaitPendingCalls(store);
   }
 
   /** Checks that no acknowledged or observed value is lost, and that no value is invented. */
@@ -307,9 +329,9 @@ export class StoreWorkload {
   }
 
   /** Checks that a put succeeds, since a store that acknowledges nothing is trivially durable. */
-  expectPut(store: NodeId, situation: string): void {
+  expectPut(store: NodeId, situation: string, key = 'k1'): void {
     let reply: StorePut | StoreGet | undefined;
-    this.put(store, 'k1', (result) => {
+    this.put(store, key, (result) => {
       reply = result;
     });
     this.awaitPendingCalls(store);
@@ -320,6 +342,14 @@ export class StoreWorkload {
       evidence: `${situation}, a put on ${store} was answered with ${JSON.stringify(reply)}`,
     });
   }
+}
+
+/** All stores share one history, so each key is prefixed with its store. */
+function toModelInput(store: NodeId, input: Input): Input {
+  const key = `${store} ${input.key}`;
+  return input.kind === 'get'
+    ? { ...input, key }
+    : { ...input, key, value: toModelValue(input.value) };
 }
 
 function isValidReply(input: Input, isResolved: boolean, reply: StorePut | StoreGet): boolean {

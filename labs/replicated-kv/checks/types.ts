@@ -5,6 +5,7 @@ import type { Invariant, MessageOf } from 'faultlab';
 import type {
   ClientLike,
   Mode,
+  Place,
   ReplicaLike,
   ReplicaOutputs,
   ReplicaRpcs,
@@ -25,6 +26,10 @@ export type ReplyOf<Method> = Extract<Message, { kind: 'reply'; method: Method }
 
 /** The RPCs that carry a part of the log. */
 export type LogMethod = 'append' | 'install';
+
+/** The position up to which an append or install reaches. */
+export const endOf = ({ method, args }: ReplyOf<LogMethod>): Place =>
+  method === 'install' ? args.snapshot : (args.entries.at(-1) ?? args.prev);
 
 /** The parameters of `onEmit`, for invariants that are classes. */
 export type EmitArguments = Parameters<Required<Invariant<ReplicatedKvContract>>['onEmit']>;

@@ -31,12 +31,17 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
     case 'commit-too-early':
     case 'too-few-copies':
     case 'not-on-disk':
+    case 'fence-too-low':
+    case 'fence-no-entry':
       return diagnoseReplication(trace, node);
+    case 'wrong-contents':
+      return diagnoseFiles(trace, node);
     case 'no-contents':
       return diagnoseGap(trace, node) ?? diagnoseFiles(trace, node);
     case 'lost-in-failover':
     case 'no-failover':
     case 'no-put':
+    case 'no-get':
     case 'not-caught-up':
       return diagnoseReplication(trace, undefined);
     case 'done-twice': {

@@ -60,7 +60,10 @@ function explainBitRot(nodeEvents: Trace): string | undefined {
   if (damagedWrite === undefined || written.some(isDiskRequest('write'))) return undefined;
   const data = damagedWrite.facts.request?.data ?? '';
   const where = `what has rotted is byte ${offset} of ${JSON.stringify(`${data.slice(0, 28)}…`)}`;
-  return nodeEvents.slice(nodeEvents.indexOf(bitFlip)).some(isDiskRequest('truncate'))
+  const afterwards = nodeEvents.slice(nodeEvents.indexOf(bitFlip));
+  if (afterwards.some(isDiskRequest('remove', 'rename')))
+    return `${where}, and a boot has removed or renamed a file since: what does the next boot find?`;
+  return afterwards.some(isDiskRequest('truncate'))
     ? `${where}, and the boot cut the file there: does a checksum cover that byte, and how does the reader tell rot from a torn end?`
     : `${where}: does the reader compare it with a checksum, and what does the store do when that fails?`;
 }

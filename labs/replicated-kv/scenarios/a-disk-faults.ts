@@ -1,10 +1,10 @@
-/** Part A: torn writes, bit rot and disk errors. */
+/** Part A: disk errors, and random mixes of faults. */
 
 import { type Actions, planned, type Scenario } from 'faultlab';
-import { DISK_DAMAGE, DISK_RACES, RANDOM_A } from '../checks/seeds.ts';
-import { storeWorkload } from '../checks/store-workload.ts';
+import { DISK_DAMAGE, DISK_RACES, RANDOM_A, SWARM_A } from '../checks/seeds.ts';
+import { storeSwarm } from '../checks/store-swarm.ts';
+import { RETRY_AFTER_MS, storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
-import type { StoreGet, StorePut } from '../contract.ts';
 
 /** The patterns of fsync failures: `[1, 3]` fails the first and the third fsync from now. */
 const FAILING_FSYNCS = [[1], [1, 3], [1, 2]];
@@ -41,91 +41,9 @@ const faults = {
 
 export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
   {
-    id: 'A3',
-    title: 'an unfinished record is removed, and records after it are found again',
-    points: 5,
-    nodes: { s: 1 },
-    seeds: DISK_DAMAGE,
-    lookAt: 'where does the next record begin, when only a part of the one before it is there?',
-    run(cluster) {
-      const { s1 } = cluster.ids;
-      const workload = storeWorkload(cluster);
-      cluster.run(1);
-      for (let round = 0; round < 6; round++) {
-        cluster.onCrash(s1, 'torn');
-        cluster.crashAt(s1, 'write', 1);
-        workload.runClients(s1, { callers: 3, puts: 6, keys: 3, valueBytes: 40 * round });
-        workload.readAndCheckKeys(s1, 3);
-        workload.powerCycle(s1);
-        workload.readAndCheckKeys(s1, 3);
-      }
-      workload.expectPut(s1, 'after six torn writes');
-      cluster.sometimes('the store crashed', cluster.faultCount('crash') > 6);
-    },
-  },
-  {
-    id: 'A4',
-    title: 'a flipped bit is noticed, wherever it is, and never served',
-    points: 5,
-    nodes: { s: 24 },
-    seeds: DISK_DAMAGE,
-    lookAt: 'which bytes does the reader believe without a checksum?',
-    run(cluster) {
-      const { s1 } = cluster.ids;
-      const workload = storeWorkload(cluster);
-      cluster.run(1);
-      workload.expectPut(s1, 'before anything rots');
-      const keys = Array.from({ length: 8 }, (_, i) => `k${i + 1}`);
-      for (const key of keys) {
-        for (const store of cluster.nodes) workload.put(store, key);
-        for (const store of cluster.nodes) workload.awaitPendingCalls(store);
-      }
-      for (const [i, store] of cluster.nodes.entries()) {
-        cluster.onCrash(store, 'lose');
-        cluster.crash(store);
-        const size = cluster.diskBytes(store);
-        // The first store is the control: its disk stays intact.
-        if (i > 0) cluster.flipBit(store, cluster.draw.int(0, size - 1), cluster.draw.int(0, 7));
-        cluster.restart(store);
-      }
-      cluster.run(50);
-      const isCorrupt = (reply: StorePut | StoreGet | undefined) =>
-        reply?.ok === false && reply.error === 'corrupt';
-      let noticed = 0;
-      for (const store of cluster.nodes) {
-        const replies: (StorePut | StoreGet | undefined)[] = [];
-        for (const key of keys) workload.get(store, key, (reply) => void replies.push(reply));
-        workload.awaitPendingCalls(store);
-        if (replies.every(isCorrupt)) noticed++;
-        cluster.expect(!replies.some(isCorrupt) || (replies.every(isCorrupt) && store !== s1), {
-          kind: 'safety',
-          ruleId: 'half-corrupt',
-          rule: 'A store whose disk has rotted serves nothing, any other serves everything (contract, StoreError)',
-          evidence: `${store} said corrupt to ${replies.filter(isCorrupt).length} of ${replies.length} gets; ${store === s1 ? 'its disk is sound' : 'one bit of its disk has rotted'}`,
-        });
-        if (!replies.every(isCorrupt)) continue;
-        let reply: StorePut | StoreGet | undefined;
-        workload.put(store, 'k1', (result) => {
-          reply = result;
-        });
-        workload.awaitPendingCalls(store);
-        cluster.expect(isCorrupt(reply), {
-          kind: 'safety',
-          ruleId: 'corrupt-takes-puts',
-          rule: 'A store whose disk has rotted serves nothing (contract, StoreError)',
-          evidence: `${store} answered its gets with corrupt, and a put with ${JSON.stringify(reply)}`,
-        });
-      }
-      workload.expectLinearizable();
-      cluster.reportMetric(
-        `${noticed} of ${cluster.nodes.length - 1} rotten bits noticed, 0 served`,
-      );
-    },
-  },
-  {
     id: 'A7',
     title: 'neither a failed fsync nor the next one is taken as proof that data is safe',
-    points: 5,
+    points: 4,
     nodes: { s: 1 },
     seeds: DISK_RACES,
     lookAt: 'what does the kernel do with the pages of a failed fsync? (handout, part A)',
@@ -152,8 +70,8 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
       workload.put(s1, 'k2');
       workload.awaitPendingCalls(s1);
       workload.repairDisk(s1);
-      cluster.run(100);
-      workload.expectPut(s1, '100 ms after a failed fsync');
+      cluster.run(RETRY_AFTER_MS);
+      workload.expectPut(s1, `${RETRY_AFTER_MS} ms after a failed fsync`);
       workload.powerCycle(s1);
       workload.readAndCheckKeys(s1, 3);
     },
@@ -215,5 +133,13 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
       workload.readAndCheckKeys(s1, 3);
       workload.expectPut(s1, 'when all is well again');
     },
+  },
+  {
+    id: 'A12',
+    title: 'any mix of crashes and disk faults, also during a boot, breaks no promise',
+    points: 1,
+    seeds: SWARM_A,
+    lookAt: 'which fault met which operation, and what did the store believe of its files then?',
+    ...storeSwarm(),
   },
 ];

@@ -1,13 +1,13 @@
 /** Part A: durability on one disk, and its cost. */
 
 import type { Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
+import { expectSmallDisk } from '../checks/costs.ts';
+import { LONGEST_VALUE, ODD_STORE_PAIRS } from '../checks/keys.ts';
 import { DISK_RACES, SCRIPTED, STORE_SWEEP } from '../checks/seeds.ts';
 import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
-
-/** The most that a disk may hold for 10 keys with short values. */
-const DISK_BYTES_MAX = 64 * 1024;
 
 /** The crash mode of each seed of a sweep. The two extremes find most bugs, so they come first. */
 const SWEEP_CRASH_MODES = ['torn', 'lose', 'seeded'] as const;
@@ -32,6 +32,19 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
         workload.powerCycle(s1);
         workload.readAndCheckKeys(s1, 2);
       }
+      workload.get(s1, 'inherited');
+      for (const [key, value] of ODD_STORE_PAIRS) workload.put(s1, key, undefined, value);
+      workload.put(s1, 'long', undefined, workload.newValue(LONGEST_VALUE));
+      for (let i = 0; i < 4; i++) workload.put(s1, 'k2');
+      workload.awaitPendingCalls(s1);
+      workload.readAllKeys(s1);
+      // This put comes before `start` has resolved.
+      workload.powerCycle(s1);
+      workload.expectPut(s1, 'right after a boot');
+      workload.readAllKeys(s1);
+      workload.powerCycle(s1);
+      workload.readAllKeys(s1);
+      workload.expectLinearizable();
     },
   },
   {
@@ -120,15 +133,14 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = storeWorkload(cluster);
       cluster.run(1);
       workload.expectPut(s1, 'with an empty log');
+      // A store that counts only what it has written since its boot never compacts in short lives.
+      const putsPerBoot = caseOf(cluster, [300, 300, 50]);
       for (let round = 1; round <= 12; round++) {
-        workload.runClients(s1, { callers: 10, puts: 300, keys: 10, valueBytes: 20 });
-        const bytes = cluster.diskBytes(s1);
-        cluster.expect(bytes <= DISK_BYTES_MAX, {
-          kind: 'contract',
-          ruleId: 'log-grows',
-          rule: `The disk holds at most 64 KiB for 10 short values (handout, The contract)`,
-          evidence: `after ${300 * round} puts it holds ${bytes} bytes`,
-        });
+        for (let puts = 0; puts < 300; puts += putsPerBoot) {
+          if (putsPerBoot < 300) workload.powerCycle(s1);
+          workload.runClients(s1, { callers: 10, puts: putsPerBoot, keys: 10, valueBytes: 20 });
+        }
+        expectSmallDisk(cluster, s1, `after ${300 * round} puts`);
         if (round % 3 !== 0) continue;
         workload.powerCycle(s1, round === 6 ? 'torn' : 'lose');
         workload.readAndCheckKeys(s1, 10);
@@ -149,7 +161,7 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'A9',
     title: 'a crash at any single disk operation, through 50 puts, breaks nothing',
-    points: 5,
+    points: 4,
     nodes: { s: 1 },
     seeds: STORE_SWEEP,
     sweep: ['fsync', 'write'],

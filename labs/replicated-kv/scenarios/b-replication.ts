@@ -1,10 +1,17 @@
 /** Part B: replication. The guarantees of each mode, and followers that fall behind. */
 
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { checkReplicaOnReply } from '../checks/acknowledgements.ts';
-import { type Put, RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
+import { expectQuiet, expectSmallDisk } from '../checks/costs.ts';
+import { LAG_MS } from '../checks/recovery.ts';
+import {
+  CONVERGE_WITHIN_MS,
+  type Put,
+  RECOVERY_WITHIN_MS,
+  replicaWorkload,
+} from '../checks/replica-workload.ts';
 import { RANDOM_B, SCRIPTED } from '../checks/seeds.ts';
 import {
   awaitPut,
@@ -13,6 +20,7 @@ import {
   healLink,
   powerCycle,
   rebootAllIsolated,
+  restartSlowly,
   startInMode,
 } from '../checks/steps.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
@@ -77,7 +85,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'B1',
     title: 'sync: what was acknowledged is on every disk, and any one of them is enough',
-    points: 3,
+    points: 2,
     nodes: { n: 3, v: 1, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'whose disks have the entry when the put is acknowledged?',
@@ -132,7 +140,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'B3',
     title: 'quorum: one replica may be away; what was acknowledged is on two disks, always',
-    points: 3,
+    points: 2,
     nodes: { n: 3, v: 1, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'which copies count, and when is one a copy?',
@@ -222,32 +230,30 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     lookAt: 'how does a follower learn that an entry is committed, when no put follows it?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
-      const workload = startInMode(cluster, 'async');
-      let applied = 0;
+      const workload = startInMode(cluster, caseOf(cluster, ['async', 'quorum', 'sync'] as const));
+      const applied = new Map<NodeId, number>();
+      cluster.onBoot((node) => applied.delete(node));
       cluster.onEmit((node, name, value) => {
-        if (name === 'apply' && node === n3) applied = value.index;
+        if (name !== 'view') applied.set(node, value.index);
       });
       for (let i = 1; i <= 20; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
       cluster.run(300);
-      workload.expectPut(c1, 'last', 'all replicas are well');
-      const last = workload.puts.at(-1)?.result;
-      cluster.run(300);
-      cluster.expect(applied >= (last?.ok ? last.version : 0), {
-        ruleId: 'lags',
-        rule: 'On a calm network a follower applies an entry within 300 ms (handout, The contract)',
-        evidence: `index ${last?.ok && last.version} was acknowledged 300 ms ago, and ${n3} has applied only up to ${applied}`,
-      });
+      const { result } = workload.expectPut(c1, 'last', 'all replicas are well');
+      const version = result?.ok ? result.version : 0;
+      const expectApplied = (withinMs: number, since: string) => {
+        cluster.run(withinMs);
+        const behind = workload.replicas.find((node) => (applied.get(node) ?? 0) < version);
+        cluster.expect(behind === undefined, {
+          ruleId: 'lags',
+          rule: `On a calm network a follower applies an entry within ${LAG_MS} ms (handout, The contract)`,
+          evidence: `${withinMs} ms after ${since}, ${behind} has applied only up to index ${applied.get(behind ?? '') ?? 0} of ${version}`,
+        });
+      };
+      expectApplied(LAG_MS, 'the last put was acknowledged');
       workload.expectConverged(workload.replicas, 0);
-      const before = cluster.count('requests');
-      cluster.run(2000);
-      const perSecond = (cluster.count('requests') - before) / 2;
-      cluster.expect(perSecond <= 240, {
-        kind: 'contract',
-        ruleId: 'chatter',
-        rule: 'An idle cluster of three sends at most 240 requests a second (handout, The contract)',
-        evidence: `it sent ${perSecond} requests a second`,
-        lookAt: 'what does the primary send when there is nothing to send?',
-      });
+      expectQuiet(cluster, 'with nothing to replicate');
+      powerCycle(cluster, n3);
+      expectApplied(CONVERGE_WITHIN_MS, `${n3} restarted`);
     },
   },
   {
@@ -273,7 +279,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         return undefined;
       });
       cluster.heal();
-      cluster.restart(n3);
+      restartSlowly(cluster, n3);
       workload.expectConverged();
       expectAcknowledgedPuts(cluster, n3);
       cluster.expect(sent.length <= 150, {
@@ -311,12 +317,11 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       runPutRound(60);
       // The first snapshot takes so long that another one arrives before it.
       let snapshots = 0;
-      cluster.filter((message) => {
-        checkReplicaOnReply(cluster, message);
-        return message.kind === 'request' && message.method === 'install' && snapshots++ === 0
+      cluster.filter((message) =>
+        message.kind === 'request' && message.method === 'install' && snapshots++ === 0
           ? 900
-          : undefined;
-      });
+          : undefined,
+      );
       cluster.heal();
       if (cluster.draw.chance(0.5)) {
         powerCycle(cluster, n3);
@@ -333,15 +338,8 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectConverged(workload.replicas, 0);
       cluster.heal();
       runPutRound(10);
-      for (const node of workload.replicas) {
-        const bytes = cluster.diskBytes(node);
-        cluster.expect(bytes <= 64 * 1024, {
-          kind: 'contract',
-          ruleId: 'log-grows',
-          rule: 'The disk holds at most 64 KiB for a few short values (handout, The contract)',
-          evidence: `after ${workload.puts.length} puts the disk of ${node} holds ${bytes} bytes`,
-        });
-      }
+      for (const node of workload.replicas)
+        expectSmallDisk(cluster, node, `after ${workload.puts.length} puts`);
       cluster.run(300);
       rebootAllIsolated(cluster);
       workload.expectConverged(workload.replicas, 0);
@@ -351,7 +349,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'B8',
     title: 'through loss, delays, copies and crashes of followers everything is applied in order',
-    points: 2,
+    points: 1,
     nodes: { n: 3, v: 1, c: 3 },
     seeds: RANDOM_B,
     lookAt: 'an append comes late, or twice: what does it find, and what does it do?',
@@ -378,12 +376,11 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       const { c1 } = cluster.ids;
       const workload = replicaWorkload(cluster);
       const duplicateChance = cluster.draw.pick([0, 0.1, 0.3]);
-      cluster.filter((message) => {
-        checkReplicaOnReply(cluster, message);
-        return message.method === 'append' && cluster.draw.chance(duplicateChance)
+      cluster.filter((message) =>
+        message.method === 'append' && cluster.draw.chance(duplicateChance)
           ? 'duplicate'
-          : undefined;
-      });
+          : undefined,
+      );
       workload.configureMode(cluster.draw.pick(['quorum', 'quorum', 'async']));
       workload.runRandomClients(3000, 3);
       cluster.heal();
@@ -439,6 +436,10 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       expectSurvivesCrash(n2, [failed], 'which had refused its fsyncs');
       healLink(cluster, n1, n2);
       workload.expectPut(c1, 'a4', `${n2} is back`, RECOVERY_WITHIN_MS);
+      cluster.failFsyncs(n1, 40);
+      for (const key of ['b1', 'b2']) workload.put(c1, key);
+      cluster.run(40);
+      workload.expectPut(c1, 'a5', `the fsyncs of ${n1} failed for 40 ms`, RECOVERY_WITHIN_MS);
       if (cluster.seed % 2) cluster.failFsyncs(n1, 40);
       else cluster.disk(n1, { fsyncMs: 300 });
       const primaryPut = workload.put(c1, 'own');

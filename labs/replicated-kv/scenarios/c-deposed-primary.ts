@@ -1,17 +1,19 @@
 /** Part C: deposed primaries, and their leftover entries and messages. */
 
-import type { NodeId, Scenario } from 'faultlab';
+import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { FAILOVER_WITHIN_MS } from '../checks/replica-workload.ts';
+import { FAILOVER_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
 import { SCRIPTED } from '../checks/seeds.ts';
 import {
   awaitNextView,
   awaitPut,
   cutLink,
   expectConsistent,
+  expectNothingLost,
   healLink,
-  powerCycle,
   powerCycleReplicas,
+  putUntilCompacted,
+  restartSlowly,
   startInMode,
 } from '../checks/steps.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
@@ -19,11 +21,42 @@ import { VIEW_SERVICE } from '../contract.ts';
 
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 
+const LATE_FENCE_MS = 2500;
+
+/**
+ * A follower gets the fence of one epoch after it has promised the next. Then it hears only the
+ * primary of the earlier one, which it must still refuse.
+ */
+function deliverFenceLate(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const { primary: first, view } = workload;
+  const [follower] = workload.others(first);
+  cluster.filter(({ method, from, to }) => {
+    if (method === 'fence' && to === follower) return LATE_FENCE_MS;
+    return method === 'view' && from === first ? 'drop' : undefined;
+  });
+  const second = awaitNextView(cluster, view?.epoch ?? 0);
+  const arrivalMs = cluster.nowMs + LATE_FENCE_MS;
+  cluster.filter(undefined);
+  workload.expectPut(cluster.ids.c1, 'k1', `${second} is primary`, FAILOVER_WITHIN_MS);
+  // A cut would also lose the late fence, so the filter drops what is sent from now on.
+  const silence = (...nodes: readonly (NodeId | undefined)[]) =>
+    cluster.filter(({ from, to }) =>
+      nodes.includes(from) || nodes.includes(to) ? 'drop' : undefined,
+    );
+  silence(second);
+  awaitNextView(cluster, workload.view?.epoch ?? 0);
+  silence(second, follower);
+  cluster.run(Math.max(0, arrivalMs - cluster.nowMs));
+  silence(VIEW_SERVICE, ...workload.others(second, follower ?? ''));
+  cluster.run(500);
+}
+
 export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C11',
     title: 'entries of an older epoch are not committed merely because they are on enough disks',
-    points: 2,
+    points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED,
     lookAt:
@@ -166,27 +199,30 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       const second = awaitNextView(cluster, 1);
       const [third = '', unreachable = ''] = workload.others(n1, n5, second);
       workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
+      if (cluster.seed % 3 === 0) {
+        // The snapshot that n5 gets must not replace its promise.
+        cutLink(cluster, second, n5);
+        putUntilCompacted(cluster, c2);
+        healLink(cluster, second, n5);
+        workload.expectConverged([second, n5]);
+      }
       for (const node of [second, third, n5]) cutLink(cluster, unreachable, node);
       for (const key of ['k3', 'k4']) {
         workload.expectPut(c2, key, `${second}, ${third} and ${n5} hear each other`);
       }
       // After a crash n5 hears nobody but n1, which does not know that it was replaced.
       for (const node of [second, third]) cutLink(cluster, n5, node);
-      powerCycle(cluster, n5);
+      cluster.onCrash(n5, 'lose');
+      cluster.crash(n5);
       healLink(cluster, n1, n5);
+      restartSlowly(cluster, n5, 300);
       cluster.run(600);
       const { epoch = 0 } = workload.view ?? {};
       for (const node of [second, third]) cluster.crash(node);
       cluster.heal();
       awaitNextView(cluster, epoch);
       workload.expectPut(c2, 'k5', `${second} and ${third} are lost`, FAILOVER_WITHIN_MS);
-      const [lost] = workload.missingPuts(workload.primary);
-      cluster.expect(lost === undefined, {
-        kind: 'safety',
-        ruleId: 'lost-in-failover',
-        rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
-        evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.answeredAtMs ?? 0)}, when it was on ${second}, ${third} and ${n5}; ${workload.primary} was promoted, and does not have it`,
-      });
+      expectNothingLost(cluster);
       for (const node of [second, third]) cluster.restart(node);
       workload.awaitPendingCalls();
       expectConsistent(cluster);
@@ -239,6 +275,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       workload.awaitPendingCalls();
       expectConsistent(cluster);
       cluster.sometimes('something came late', isSent);
+      deliverFenceLate(cluster);
     },
   },
   {

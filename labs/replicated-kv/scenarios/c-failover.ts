@@ -3,6 +3,7 @@
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
+import { LAG_MS } from '../checks/recovery.ts';
 import {
   FAILOVER_WITHIN_MS,
   RECOVERY_WITHIN_MS,
@@ -13,31 +14,17 @@ import {
   awaitNextView,
   cutLink,
   expectConsistent,
+  expectNothingLost,
   healLink,
   powerCycle,
   powerCycleReplicas,
+  putUntilCompacted,
   startInMode,
 } from '../checks/steps.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import { VIEW_SERVICE } from '../contract.ts';
-import { deposedPrimary } from './c-deposed-primary.ts';
 
-/** A follower that is connected to its primary lags by less than this (handout, The contract). */
-const LAG_MS = 300;
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
-
-/** Checks that the primary has every acknowledged put. */
-function expectNothingLost(cluster: Cluster<ReplicatedKvContract>): void {
-  const workload = replicaWorkload(cluster);
-  const [lost] = workload.missingPuts(workload.primary);
-  cluster.expect(lost === undefined, {
-    kind: 'safety',
-    ruleId: 'lost-in-failover',
-    rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
-    evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.answeredAtMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
-    lookAt: 'which of the reported logs has everything?',
-  });
-}
 
 /** Checks that no acknowledged put is lost when all replicas lose power. */
 function expectSurvivesPowerLoss(cluster: Cluster<ReplicatedKvContract>): void {
@@ -145,7 +132,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C1',
     title: 'the primary is lost; another one takes its place, and nothing acknowledged is gone',
-    points: 3,
+    points: 2,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED,
     lookAt: 'what does a replica do when the view names it as primary?',
@@ -162,8 +149,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         awaitNextView(cluster, view?.epoch ?? 0);
         workload.expectPut(c2, `r${round}-6`, `${primary} is lost`, FAILOVER_WITHIN_MS);
         expectNothingLost(cluster);
-        workload.get(c1, `r${round}-5`);
-        workload.awaitPendingCalls();
+        workload.expectGet(c1, `r${round}-5`, `${primary} was replaced`, c2);
         cluster.restart(primary);
         cluster.run(300);
       }
@@ -175,7 +161,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C2',
     title: 'the replica with the most data is promoted',
-    points: 3,
+    points: 2,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED,
     lookAt: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
@@ -184,10 +170,10 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'a1', 'all is well');
       cutLink(cluster, n1, n2);
-      for (let i = 2; i <= 6; i++) workload.expectPut(c1, `a${i}`, `only ${n2} is away`);
+      for (let i = 2; i <= 12; i++) workload.expectPut(c1, `a${i}`, `only ${n2} is away`);
       cluster.crash(n1);
       awaitNextView(cluster, 1);
-      workload.expectPut(c2, 'a7', `${n1} is lost`, FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'a13', `${n1} is lost`, FAILOVER_WITHIN_MS);
       expectNothingLost(cluster);
       cluster.heal();
       cluster.restart(n1);
@@ -216,7 +202,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C3',
     title: 'a primary that only the view service cannot reach is fenced, and acknowledges nothing',
-    points: 2,
+    points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED,
     lookAt: 'what does a follower do with an append of an epoch that is over?',
@@ -226,12 +212,6 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c1, 'k1', 'all is well');
       cutLink(cluster, n1, VIEW_SERVICE);
       awaitNextView(cluster, 1);
-      cluster.expect(workload.primary !== n1, {
-        kind: 'safety',
-        ruleId: 'wrong-primary',
-        rule: 'The promoted replica is one of those that have promised (contract, Report)',
-        evidence: `${n1} did not hear of epoch 2, and is its primary`,
-      });
       // On odd seeds, n1 can learn of the new epoch only from a follower that refuses its appends.
       if (cluster.seed % 2) cutLink(cluster, n1, workload.primary);
       // c1 still has n1 cached as the primary, while c2 asks the view service.
@@ -252,7 +232,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C4',
     title: 'a paused primary that continues alone answers no get with old data',
-    points: 2,
+    points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED,
     lookAt: 'how does a primary know, when it answers a get, that it still is one?',
@@ -281,7 +261,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C5',
     title: 'a promise to a new epoch survives a crash',
-    points: 2,
+    points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED,
     lookAt: 'where is the promise when the reply to fence leaves?',
@@ -394,7 +374,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C7',
     title: 'async: a failover loses the end of what was acknowledged, and nothing else',
-    points: 2,
+    points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED,
     lookAt: 'which replica has most of what was acknowledged?',
@@ -526,6 +506,8 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all is well');
       for (let round = 0; round < 3; round++) {
+        // A compaction must keep whatever tells a replica that it has been primary of this epoch.
+        if (round === cluster.seed % 3) putUntilCompacted(cluster, c1);
         const { primary } = workload;
         // The entry is on its way to the others, and not yet on the disk of the primary.
         cluster.disk(primary, { fsyncMs: 60 });
@@ -547,5 +529,4 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       expectConsistent(cluster);
     },
   },
-  ...deposedPrimary,
 ];

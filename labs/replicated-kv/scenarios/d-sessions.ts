@@ -2,15 +2,32 @@
 
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
-import { RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
-import { MEASUREMENT, RANDOM_D, SCRIPTED } from '../checks/seeds.ts';
+import { briskEnvelope } from '../checks/envelope.ts';
+import { swarmOver } from '../checks/replica-swarm.ts';
+import {
+  FAILOVER_WITHIN_MS,
+  RECOVERY_WITHIN_MS,
+  replicaWorkload,
+} from '../checks/replica-workload.ts';
+import { MEASUREMENT, RANDOM_D, SCRIPTED, SWARM_D } from '../checks/seeds.ts';
 import { sessionWorkload } from '../checks/session-workload.ts';
-import { awaitPut, startInMode } from '../checks/steps.ts';
+import { awaitNextView, awaitPut, startInMode } from '../checks/steps.ts';
 import { formatTable, measureMode } from '../checks/tradeoff.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import { type Mode, VIEW_SERVICE } from '../contract.ts';
 
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
+
+const READ_HEAVY = {
+  ...briskEnvelope,
+  inputs: {
+    ...briskEnvelope.inputs,
+    kinds: [
+      ['put', 'read'],
+      ['put', 'get', 'read', 'read'],
+    ],
+  },
+} as const;
 
 /** The primary can no longer send to `node`, but still hears it. */
 const cutFromPrimary = (cluster: Cluster<ReplicatedKvContract>, node: NodeId) =>
@@ -43,12 +60,12 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'D1',
     title: 'a client reads its own writes, even from a follower that is behind',
-    points: 4,
+    points: 3,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED,
     lookAt: 'what does the client know that the follower does not?',
     run(cluster) {
-      const { c1, n2, n3 } = cluster.ids;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const { sessions, workload } = startSessions(cluster);
       const first = workload.expectPut(c1, 'k1', 'all is well');
       sessions.expectRead(c1, first, n3, 'all is well');
@@ -57,9 +74,30 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
       awaitPut(cluster, put, 1000);
       cluster.run(1);
       for (const replica of [n3, n2, n3]) sessions.read(c1, 'k1', replica);
-      cluster.run(600);
+      workload.awaitPendingCalls();
+      // Neither a refusal nor another key lets the session forget its put.
+      for (const key of ['k1', 'k2']) sessions.read(c1, key, n3);
+      workload.awaitPendingCalls();
+      // These reads may be waiting at n3 when it catches up.
+      for (let i = 0; i < 3; i++) sessions.read(c1, 'k1', n3);
+      cluster.run(20);
       cluster.heal();
       sessions.expectRead(c1, put, n3, `${n3} has caught up`);
+      // The session outlives a failover, in which n3 takes part but gets no entries.
+      cluster.filter(({ method, to }) =>
+        to === n3 && (method === 'append' || method === 'install') ? 'drop' : undefined,
+      );
+      awaitPut(cluster, sessions.put(c1, 'k1'), 1000);
+      cluster.crash(n1);
+      sessions.read(c1, 'k1', n1);
+      awaitNextView(cluster, 1);
+      sessions.get(c1, 'k2');
+      workload.awaitPendingCalls();
+      for (const replica of [n3, n2]) sessions.read(c1, 'k1', replica);
+      workload.awaitPendingCalls();
+      cluster.filter(undefined);
+      const last = workload.expectPut(c2, 'k2', `${n1} is lost`, FAILOVER_WITHIN_MS);
+      sessions.expectRead(c1, last, n3, `${n3} has caught up`);
     },
   },
   {
@@ -95,6 +133,15 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.heal();
       const last = workload.expectPut(c1, 'k2', 'all is well again');
       sessions.expectRead(c2, last, n3, `${n3} has caught up`);
+      // A put is committed while a get waits for the followers, and n3 lacks only that put.
+      cutFromPrimary(cluster, n3);
+      cluster.filter(({ kind, method }) =>
+        kind === 'reply' && method === 'append' ? 30 : undefined,
+      );
+      sessions.put(c1, 'k2');
+      cluster.run(15);
+      sessions.get(c3, 'k2', () => sessions.read(c3, 'k2', n3));
+      cluster.run(600);
     },
   },
   {
@@ -233,5 +280,15 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
         evidence: `acknowledged: ${quorum.majority} puts by the larger side in mode quorum, ${asynchronous.minority} by the side of the old primary in mode async`,
       });
     },
+  },
+  {
+    id: 'D7',
+    title: 'under any mix of faults, overlapping calls of a session keep its order',
+    points: 1,
+    seeds: SWARM_D,
+    lookAt:
+      'which calls of this client had ended before the read began, and what did they teach it?',
+    // After a failover in mode async, nothing is promised to a session.
+    ...swarmOver(READ_HEAVY, ['quorum', 'quorum', 'sync']),
   },
 ];

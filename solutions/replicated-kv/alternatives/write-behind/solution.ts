@@ -462,7 +462,11 @@ export default class Replica implements ReplicaLike {
     const agreed = () => this.#positionAt(this.#commit) as Place;
     if (!this.#acceptsEpoch(epoch)) return { ok: false, epoch: this.#promised, agreed: agreed() };
     const isKnown = prev.index < this.#base.index || this.#has(prev);
-    if (!isKnown) return { ok: false, epoch, agreed: agreed() };
+    // Only in mode async: the base covers an index at which the primary has a later entry.
+    const isBaseWrong = [prev, ...entries].some(
+      (each) => each.index <= this.#base.index && each.epoch > this.#base.epoch,
+    );
+    if (!isKnown || isBaseWrong) return { ok: false, epoch, agreed: agreed() };
     for (const entry of entries) {
       if (entry.index > this.#base.index && !this.#has(entry)) this.#appendEntry(entry);
     }

@@ -1,0 +1,92 @@
+/** Everything that the grader does to replicas and to a store: clusters, faults and operations. */
+import type { Envelope } from 'faultlab';
+
+/** A series of calls that one caller makes back to back, or a fault that `Envelope` lacks. */
+export type SeriesInput<Kind extends string> = {
+  /** Each step of the series is one of these. */
+  readonly kinds: readonly Kind[];
+  readonly count: number;
+  /** The length of the values of `put`. Long ones make a log compact often. */
+  readonly valueBytes: number;
+};
+
+/** `put` overwrites one of a few keys, whereas `insert` puts a key that nobody overwrites. */
+export type StoreKind = 'put' | 'insert' | 'get' | 'failing disk' | 'full disk';
+export type ReplicaKind = 'put' | 'insert' | 'get' | 'read' | 'failing disk';
+
+export const LATEST_MESSAGE_MS = 3000;
+export const SLOWEST_FSYNC_MS = 400;
+
+const REPLICAS = { of: ['n'] };
+
+const APPENDS = {
+  text: 'appends',
+  matches: ({ kind, method }: { kind: string; method: string }) =>
+    kind === 'request' && method === 'append',
+};
+
+export const envelope = {
+  sizes: [
+    { n: 3, v: 1, c: 3 },
+    { n: 5, v: 1, c: 3 },
+    { n: 3, v: 1, c: 3 },
+    { n: 4, v: 1, c: 3 },
+  ],
+  roles: { n: 'replica', v: 'view service' },
+  faults: {
+    crash: REPLICAS,
+    powerFailure: REPLICAS,
+    pause: REPLICAS,
+    partition: {},
+    oneWayCut: {},
+    loss: {},
+    duplication: { maxMs: LATEST_MESSAGE_MS, only: APPENDS },
+    delay: { maxMs: LATEST_MESSAGE_MS },
+    slowDisk: { ...REPLICAS, maxMs: SLOWEST_FSYNC_MS },
+    failedFsync: REPLICAS,
+  },
+  longestFaultMs: 6000,
+  inputs: {
+    kinds: [
+      ['put'],
+      ['insert'],
+      ['put', 'get'],
+      ['put', 'insert', 'get'],
+      ['put', 'get', 'read', 'read'],
+      ['failing disk'],
+    ],
+    count: [1, 4, 12, 30],
+    valueBytes: [0, 0, 1500],
+  },
+} satisfies Envelope<SeriesInput<ReplicaKind>>;
+
+/** The envelope with faults just long enough for a failover or two, where a run costs less. */
+export const briskEnvelope = {
+  ...envelope,
+  faults: {
+    ...envelope.faults,
+    duplication: { maxMs: 900, only: APPENDS },
+    delay: { maxMs: 900 },
+    slowDisk: { ...REPLICAS, maxMs: 60 },
+  },
+  longestFaultMs: 900,
+} satisfies Envelope<SeriesInput<ReplicaKind>>;
+
+/** Part A. A store has no timers to outwait, so its faults are short and dense. */
+export const storeEnvelope = {
+  sizes: [{ s: 1 }],
+  faults: { crash: {}, slowDisk: { maxMs: 20 }, failedFsync: {} },
+  longestFaultMs: 40,
+  inputs: {
+    kinds: [
+      ['put'],
+      ['insert'],
+      ['put', 'get'],
+      ['put', 'insert', 'get'],
+      ['failing disk'],
+      ['full disk'],
+    ],
+    count: [1, 4, 20],
+    valueBytes: [0, 0, 300, 2000],
+  },
+} satisfies Envelope<SeriesInput<StoreKind>>;

@@ -1,0 +1,46 @@
+/** The keys and values of a run. Scenarios use placeholders such as `k1` for keys. */
+import { type Cluster, randomName } from 'faultlab';
+
+/** The placeholders whose keys are the same in each run, because they trip up careless code. */
+const ODD_KEYS = new Map([
+  ['empty', ''],
+  ['separators', 'a=b,c:d\t"e" \\n\nü🙂'],
+  ['number', '007'],
+  ['prototype', '__proto__'],
+  ['inherited', 'toString'],
+]);
+
+export type Pair = readonly [placeholder: string, value: string];
+
+/** Puts that a truthiness test, a separator or a count of characters gets wrong. */
+export const ODD_PAIRS: readonly Pair[] = [
+  ['empty', 'null'],
+  ['separators', '\0\r\n|€🙂\u2028 '],
+  ['number', '0'],
+  ['blank', ''],
+];
+
+/** A message cannot have a field `__proto__`, so only a store gets that key. */
+export const ODD_STORE_PAIRS: readonly Pair[] = [...ODD_PAIRS, ['prototype', '{"a":1}']];
+
+/** The length of the longest value, which does not fit into 16 bits. */
+export const LONGEST_VALUE = 70_000;
+
+export const keyOf = (cluster: Pick<Cluster, 'seed' | 'state'>, placeholder: string): string =>
+  ODD_KEYS.get(placeholder) ?? randomName(cluster, placeholder);
+
+/** `k1` … `k<count>` */
+export const numberedKeys = (count: number): string[] =>
+  Array.from({ length: count }, (_, i) => `k${i + 1}`);
+
+/** A value as the model `kv` must see it, in which a key that was never put holds ''. */
+export const toModelValue = (value: string | null): string =>
+  value === '' ? '(empty)' : (value ?? '');
+
+/** Quotes a key or value that could not be told from the text around it. */
+export const formatText = (text: string): string =>
+  /^[\w·~.-]+$/.test(text) ? text : JSON.stringify(text);
+
+/** `k1=v1`, or `no k1` */
+export const formatPair = (key: string, value: string | undefined): string =>
+  value === undefined ? `no ${formatText(key)}` : `${formatText(key)}=${formatText(value)}`;

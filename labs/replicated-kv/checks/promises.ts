@@ -1,0 +1,175 @@
+/**
+ * Checks on the wire that a replica keeps its promise to an epoch, and that it answers a fence with
+ * the true end of its log. A broken promise is caught when it shows, before it loses a put.
+ */
+import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import type { Epoch, LogIndex, Place } from '../contract.ts';
+import { logHistory } from './log-history.ts';
+import {
+  type EmitArguments,
+  endOf,
+  type LogMethod,
+  type Message,
+  type ReplicatedKvContract,
+  type ReplyOf,
+} from './types.ts';
+
+/** A promise to accept nothing from an earlier epoch. An ok to an append or install implies one. */
+interface EpochPromise {
+  readonly epoch: Epoch;
+  /** Describes how the promise was made, as in `promised itself to epoch 2`. */
+  readonly description: string;
+  /** The highest log index that the replica has reported in this epoch. */
+  readonly upTo: LogIndex;
+}
+
+/** What a replica has said about the end of its log, in which epoch and when. */
+interface Claim {
+  readonly epoch: Epoch;
+  readonly index: LogIndex;
+  readonly atMs: number;
+}
+
+const NO_PROMISE: EpochPromise = { epoch: 0, description: '', upTo: 0 };
+
+class PromiseInvariant implements Invariant<ReplicatedKvContract> {
+  readonly name = 'promises';
+  readonly #primaries = new Map<Epoch, NodeId>();
+  readonly #promised = new Map<NodeId, EpochPromise>();
+  /**
+   * The receiver's promise when each request was delivered. The key is the request's arguments
+   * object, which its reply shares.
+   */
+  readonly #promiseAtDelivery = new WeakMap<object, EpochPromise>();
+  /** Each replica's highest acknowledgement in its latest epoch. */
+  readonly #latestAcks = new Map<NodeId, Claim>();
+  readonly #latestFences = new Map<NodeId, Claim>();
+  /** The latest epoch in which each replica received an append or snapshot. */
+  readonly #highestEpochs = new Map<NodeId, Epoch>();
+
+  onEmit(...[, name, value, context]: EmitArguments): void {
+    if (name !== 'view') return;
+    const { epoch, primary, replicas } = value;
+    if (!this.#primaries.has(epoch) && epoch > 1) {
+      const promisers = replicas.filter((replica) => this.#promised.get(replica)?.epoch === epoch);
+      context.note(
+        `v1 names ${primary} for epoch ${epoch}; ${sortNodes(promisers).join(' and ')} have promised`,
+      );
+    }
+    this.#primaries.set(epoch, primary);
+  }
+
+  onDeliver({ kind, method, to, body }: Message): void {
+    if (kind !== 'request' || (method !== 'append' && method !== 'install')) return;
+    this.#highestEpochs.set(to, Math.max(body.epoch, this.#highestEpochs.get(to) ?? 0));
+    if (!this.#promiseAtDelivery.has(body))
+      this.#promiseAtDelivery.set(body, this.#promised.get(to) ?? NO_PROMISE);
+  }
+
+  onSend(message: Message, context: InvariantContext): void {
+    if (message.kind !== 'reply') return;
+    if (message.method === 'put') this.#onPutReply(message, context);
+    if (message.method === 'fence') this.#onFence(message, context);
+    if (message.method === 'append' || message.method === 'install')
+      this.#onLogReply(message, context);
+  }
+
+  /** A primary has its own copy of each put that it acknowledges. */
+  #onPutReply({ from, args, body }: ReplyOf<'put'>, context: InvariantContext): void {
+    const entry = body.ok ? logHistory(context).entryOf(args, body.version) : undefined;
+    if (entry && this.#primaries.get(entry.epoch) === from)
+      this.#recordAck(from, { epoch: entry.epoch, index: entry.index, atMs: context.nowMs });
+  }
+
+  #onLogReply(message: ReplyOf<LogMethod>, context: InvariantContext): void {
+    const { method, from, args, body } = message;
+    const { epoch } = args;
+    const end = endOf(message);
+    const breach = this.#describeBreach(message, end);
+    if (breach !== undefined)
+      context.fail({
+        kind: 'safety',
+        ruleId: 'promise-forgotten',
+        rule: 'A promise to a new epoch is durable before it is announced, and kept (contract, FenceReply)',
+        evidence: `${from} had ${breach.promise}; at ${formatSeconds(context.nowMs)} it ${breach.deed}`,
+        lookAt: 'where is the promise, and who looks at it before anything is taken?',
+      });
+    if (!body.ok) return;
+    if (epoch > (this.#promised.get(from)?.epoch ?? 0)) {
+      const description = `said ok to an ${method} of epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
+      this.#promised.set(from, { epoch, description, upTo: end.index });
+    } else this.#extendPromise(from, epoch, end.index);
+    this.#recordAck(from, { epoch, index: end.index, atMs: context.nowMs });
+  }
+
+  #recordAck(node: NodeId, ack: Claim): void {
+    const { epoch = 0, index = 0 } = this.#latestAcks.get(node) ?? {};
+    if (epoch < ack.epoch || (epoch === ack.epoch && index <= ack.index))
+      this.#latestAcks.set(node, ack);
+  }
+
+  #describeBreach({ method, from, args, body }: ReplyOf<LogMethod>, end: Place) {
+    const promised = this.#promiseAtDelivery.get(args) ?? NO_PROMISE;
+    if (args.epoch < promised.epoch) {
+      // A replica may say ok to entries of an old epoch that it already has, provided that the
+      // reply carries the newer epoch.
+      const isNew = end.index > (this.#promised.get(from)?.upTo ?? 0);
+      if (!(body.ok && isNew) && body.epoch >= promised.epoch) return undefined;
+      const request = `an ${method} of epoch ${args.epoch}`;
+      const deed = body.ok
+        ? `said ok to ${request}`
+        : `refused ${request}, and named ${body.epoch} as the highest epoch that it had promised`;
+      return { promise: promised.description, deed };
+    }
+    // The fence has overtaken this request, and the sender will count a copy that it did not report.
+    const fence = this.#latestFences.get(from);
+    if (!body.ok || !fence || fence.epoch <= body.epoch || end.index <= fence.index)
+      return undefined;
+    if (args.epoch >= fence.epoch) return undefined;
+    return {
+      promise: `answered the fence of epoch ${fence.epoch} at ${formatSeconds(fence.atMs)} that its log ended at index ${fence.index}`,
+      deed: `said ok to index ${end.index}, which had come before the fence, in epoch ${args.epoch}`,
+    };
+  }
+
+  #extendPromise(node: NodeId, epoch: Epoch, upTo: LogIndex): void {
+    const promised = this.#promised.get(node);
+    if (promised?.epoch === epoch && upTo > promised.upTo)
+      this.#promised.set(node, { ...promised, upTo });
+  }
+
+  #onFence({ from, args, body }: ReplyOf<'fence'>, context: InvariantContext): void {
+    const { epoch } = args;
+    const { ok, last } = body;
+    if (!ok) return;
+    const at = formatSeconds(context.nowMs);
+    if (epoch > (this.#promised.get(from)?.epoch ?? 0)) {
+      const description = `promised itself to epoch ${epoch} at ${at}`;
+      this.#promised.set(from, { epoch, description, upTo: last.index });
+      this.#latestFences.set(from, { epoch, index: last.index, atMs: context.nowMs });
+    } else this.#extendPromise(from, epoch, last.index);
+    const rule =
+      'A replica answers a fence with the end of its log, committed or not (contract, FenceReply)';
+    const ack = this.#latestAcks.get(from);
+    if (ack && (this.#highestEpochs.get(from) ?? 0) <= ack.epoch && last.index < ack.index)
+      context.fail({
+        kind: 'safety',
+        ruleId: 'fence-too-low',
+        rule,
+        evidence: `at ${formatSeconds(ack.atMs)} ${from} said that it had everything up to index ${ack.index}; at ${at} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
+        lookAt: 'an entry that is on this disk and not known to be committed: who may count on it?',
+      });
+    // A primary's own entries may never have left it.
+    if (this.#primaries.get(last.epoch) !== from && !logHistory(context).has(last))
+      context.fail({
+        kind: 'safety',
+        ruleId: 'fence-no-entry',
+        rule,
+        evidence: `at ${at} ${from} answered the fence of epoch ${epoch} that its log ended at index ${last.index} of epoch ${last.epoch}; no primary has sent such an entry`,
+        lookAt: 'which epoch belongs to the end of a log, also when that is the end of a snapshot?',
+      });
+  }
+}
+
+export const promisesKept = (): Invariant<ReplicatedKvContract> => new PromiseInvariant();

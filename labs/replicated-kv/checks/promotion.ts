@@ -1,0 +1,40 @@
+/** Checks the student's `choose` against the reports that have reached the view service. */
+import type { Invariant } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import type { Epoch, Report } from '../contract.ts';
+import type { ReplicatedKvContract } from './types.ts';
+
+const hasMore = ({ last: a }: Report, { last: b }: Report) =>
+  a.epoch > b.epoch || (a.epoch === b.epoch && a.index > b.index);
+
+const formatReport = ({ replica, last }: Report) =>
+  `${replica} had reported index ${last.index} of epoch ${last.epoch}`;
+
+export function mostDataPromoted(): Invariant<ReplicatedKvContract> {
+  const reportsByEpoch = new Map<Epoch, Report[]>();
+  const announced = new Set<Epoch>();
+  return {
+    name: 'promotion',
+    onDeliver({ kind, method, from, args, body }) {
+      if (kind !== 'reply' || method !== 'fence' || !body.ok) return;
+      const reports = reportsByEpoch.get(args.epoch) ?? [];
+      reportsByEpoch.set(args.epoch, [...reports, { replica: from, last: body.last }]);
+    },
+    onEmit(_node, name, view, context) {
+      if (name !== 'view') return;
+      const reports = reportsByEpoch.get(view.epoch);
+      // A change of the mode announces the same view again, when late reports may have come.
+      if (reports === undefined || announced.has(view.epoch)) return;
+      announced.add(view.epoch);
+      const chosen = reports.find(({ replica }) => replica === view.primary);
+      if (chosen && !reports.some((other) => hasMore(other, chosen))) return;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'wrong-primary',
+        rule: 'Of the replicas that have promised, one with the most data is promoted (handout, The contract)',
+        evidence: `at ${formatSeconds(context.nowMs)} choose named ${view.primary} for epoch ${view.epoch}; ${reports.map(formatReport).join(', ')}`,
+        lookAt: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
+      });
+    },
+  };
+}

@@ -1,0 +1,90 @@
+/** The checks of progress while faults persist, and of everything once they are over. */
+import { type Cluster, type Connectivity, type NodeId, sortNodes } from 'faultlab';
+import { VIEW_SERVICE } from '../contract.ts';
+import { describeDifference, logHistory } from './log-history.ts';
+import { type Put, RECOVERY_WITHIN_MS, replicaWorkload } from './replica-workload.ts';
+import { copiesNeeded, rebootAllIsolated } from './steps.ts';
+import type { ReplicatedKvContract } from './types.ts';
+
+/** A follower that is connected to its primary writes and applies an entry within this time. */
+export const LAG_MS = 300;
+/** A change of view that began before the faults ended is over within this time. */
+const VIEW_CHANGE_MS = 500;
+
+/**
+ * The view service keeps any primary that it hears, even one that reaches nobody else. So progress
+ * is owed only if all replicas that it hears are connected, and if they are enough.
+ */
+export function expectProgress(
+  cluster: Cluster<ReplicatedKvContract>,
+  { running, reaches, areConnected }: Connectivity,
+): void {
+  const workload = replicaWorkload(cluster);
+  const { replicas, view } = workload;
+  const heard = replicas.filter((node) => running.includes(node) && reaches(node, VIEW_SERVICE));
+  const needed = Math.max(
+    copiesNeeded('quorum', replicas.length),
+    copiesNeeded(view?.mode ?? 'sync', replicas.length),
+  );
+  const group = [...heard, VIEW_SERVICE];
+  const reachesAll = (a: NodeId) => group.every((b) => a === b || areConnected(a, b));
+  const client = cluster.clients.find(reachesAll);
+  if (heard.length < needed || !group.every(reachesAll) || client === undefined) return;
+  const situation = `${sortNodes([...group, client]).join(', ')} are connected`;
+  workload.expectPut(client, 'k1', situation, RECOVERY_WITHIN_MS);
+  workload.expectGet(client, 'k1', situation);
+  // In mode async that put may have gone to a primary that is cut off.
+  if (view?.mode !== 'async') workload.expectConverged(heard);
+}
+
+/**
+ * Checks that puts and gets are answered again, that the history is linearizable where the mode
+ * promises that, and that all replicas hold the values of the log. Returns the last put.
+ */
+export function expectRecovered(cluster: Cluster<ReplicatedKvContract>): Put {
+  const workload = replicaWorkload(cluster);
+  const { c1, c2 } = cluster.ids;
+  const situation = 'all faults are over';
+  workload.expectPut(c1, 'first', situation, RECOVERY_WITHIN_MS);
+  workload.awaitPendingCalls();
+  cluster.run(VIEW_CHANGE_MS);
+  const last = workload.expectPut(c2, 'last', situation, RECOVERY_WITHIN_MS);
+  workload.expectConverged();
+  for (const key of workload.firstKeys) workload.get(c2, key);
+  workload.awaitPendingCalls();
+  if (!workload.mayHaveLostPuts) workload.expectLinearizable();
+  expectValuesOfLog(cluster, last, situation);
+  return last;
+}
+
+/** Checks that each replica finds on its own disk all that the log has up to `last`. */
+export function expectOnAllDisks(cluster: Cluster<ReplicatedKvContract>, last: Put): void {
+  cluster.run(LAG_MS);
+  rebootAllIsolated(cluster);
+  expectValuesOfLog(cluster, last, 'all replicas held the same, and have lost power since');
+}
+
+/** Replicas that agree may all be wrong, so each is compared with the log that ends with `last`. */
+function expectValuesOfLog(
+  cluster: Cluster<ReplicatedKvContract>,
+  { key, value, result }: Put,
+  situation: string,
+): void {
+  const workload = replicaWorkload(cluster);
+  const history = logHistory(cluster);
+  const entry = result?.ok ? history.entryOf({ key, value }, result.version) : undefined;
+  const expected = entry && history.valuesAt(entry);
+  if (expected === undefined) return;
+  for (const node of workload.replicas) {
+    // An earlier try of the last put may have taken effect after it.
+    const actual = { ...workload.contents(node), [key]: value };
+    const difference = describeDifference(actual, expected);
+    cluster.expect(difference === undefined, {
+      kind: 'safety',
+      ruleId: 'wrong-contents',
+      rule: 'A replica holds the values that its log leads to (contract, ReplicaLike.contents)',
+      evidence: `${situation}: ${node} has ${difference}`,
+      lookAt: 'what became of this key when the log was cut, replaced by a snapshot or read again?',
+    });
+  }
+}

@@ -1,0 +1,136 @@
+/** The swarms of parts B to D, for scenarios and hunts. */
+import {
+  type Cluster,
+  type Draw,
+  type Envelope,
+  type NodeId,
+  type SwarmStep,
+  swarm,
+} from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
+import { type Mode, VIEW_SERVICE } from '../contract.ts';
+import { clauses } from './clauses.ts';
+import { briskEnvelope, type ReplicaKind, type SeriesInput } from './envelope.ts';
+import { ODD_PAIRS } from './keys.ts';
+import { replicaWorkload } from './replica-workload.ts';
+import { sessionWorkload } from './session-workload.ts';
+import { slowDownBoot } from './steps.ts';
+import { trafficOf } from './traffic.ts';
+import type { ReplicatedKvContract } from './types.ts';
+
+type Input = SeriesInput<ReplicaKind>;
+
+/** Their number is prime to that of the sizes, so that each mode meets each size. */
+const MODES: readonly Mode[] = ['quorum', 'quorum', 'async', 'quorum', 'sync'];
+const START_MS = 200;
+
+function beginSeries(cluster: Cluster<ReplicatedKvContract>, input: Input, draw: Draw): NodeId {
+  const workload = replicaWorkload(cluster);
+  const sessions = sessionWorkload(cluster);
+  const traffic = trafficOf(cluster);
+  const client = draw.pick(cluster.clients);
+  const drawKey = () => `k${draw.int(1, 2)}`;
+  traffic.beginSeries(input, draw, {
+    put: (next) => sessions.put(client, drawKey(), next, workload.newValue(input.valueBytes)),
+    insert: (next) => sessions.put(client, traffic.newKey(), next),
+    get: (next) => sessions.get(client, drawKey(), next),
+    read(next) {
+      const key = draw.chance(0.9) ? drawKey() : draw.pick(ODD_PAIRS)[0];
+      sessions.read(client, key, draw.pick(workload.replicas), next);
+    },
+    'failing disk'() {
+      const node = draw.chance(0.5) ? workload.primary : draw.pick(workload.replicas);
+      cluster.failFsyncs(node, draw.pick([5, 40, 300]));
+    },
+  });
+  return workload.primary;
+}
+
+function prepare(cluster: Cluster<ReplicatedKvContract>, modes = MODES): void {
+  const workload = replicaWorkload(cluster);
+  sessionWorkload(cluster);
+  cluster.after(0, () => {
+    const mode = caseOf(cluster, modes);
+    cluster.note(`the mode is ${mode}`);
+    cluster.invoke(VIEW_SERVICE, 'configure', mode);
+  });
+  cluster.onBoot((node) => {
+    if (cluster.nowMs > 0 && cluster.seed % 3 === 0) cluster.after(0, slowDownBoot(cluster, node));
+  });
+  cluster.after(START_MS / 2, () => {
+    for (const [key, value] of ODD_PAIRS) workload.put(cluster.ids.c1, key, undefined, value);
+  });
+}
+
+/** The primary with the clients or the follower that go on believing it, and all its followers. */
+function groupsOf(cluster: Cluster<ReplicatedKvContract>): NodeId[][] {
+  const workload = replicaWorkload(cluster);
+  const { primary } = workload;
+  const followers = workload.others(primary);
+  const { c1, c2 } = cluster.ids;
+  return [[primary, c1], [primary, c1, c2], [primary, ...followers.slice(-1), c1], followers];
+}
+
+const OPTIONS = {
+  clauses,
+  operate: beginSeries,
+  prepare,
+  scale: { startMs: [START_MS], busyMs: [400, 1200, 2000], operations: [6, 15, 30] },
+};
+
+/** A swarm whose faults prefer the primary. */
+export const swarmOver = (envelope: Envelope<Input>, modes = MODES) =>
+  swarm<ReplicatedKvContract, Input>({
+    ...OPTIONS,
+    prepare: (cluster) => prepare(cluster, modes),
+    envelope,
+    targets: (cluster) => [replicaWorkload(cluster).primary],
+    groups: groupsOf,
+  });
+
+/** Until part D a client cannot read from a replica. */
+export const withoutReads = (envelope: Envelope<Input>): Envelope<Input> => ({
+  ...envelope,
+  inputs: {
+    ...envelope.inputs,
+    kinds: envelope.inputs.kinds.filter((kinds) => !kinds.includes('read')),
+  },
+});
+
+const REPLICATION = {
+  text: 'appends, installs and their replies',
+  matches: ({ method }: { method: string }) => method === 'append' || method === 'install',
+};
+
+/** The swarm of part B, which has no failover: the primary stays up, and in touch with `v1`. */
+export function followerSwarm() {
+  const { faults } = briskEnvelope;
+  const scenario = swarm<ReplicatedKvContract, Input>({
+    ...OPTIONS,
+    envelope: withoutReads({
+      ...briskEnvelope,
+      faults: {
+        ...faults,
+        partition: { of: ['n'] },
+        oneWayCut: { of: ['n'] },
+        loss: { only: REPLICATION },
+        delay: { ...faults.delay, only: REPLICATION },
+      },
+    }),
+  });
+  const plan: typeof scenario.plan = (draw, ids, seed) =>
+    (scenario.plan(draw, ids, seed) as SwarmStep[]).map((step) => redirect(step, ids.n1, ids.n2));
+  return { ...scenario, plan };
+}
+
+const ENDS_A_VIEW = ['crash', 'powerFailure', 'pause', 'partition', 'oneWayCut'];
+
+/** Lets a fault that could end the primary's view hit a follower instead. */
+function redirect(step: SwarmStep, primary: NodeId, follower: NodeId) {
+  if (step.do !== 'inject' || !ENDS_A_VIEW.includes(step.fault)) return { ...step };
+  const { target: _target, nodes, ...rest } = step;
+  return {
+    ...rest,
+    nodes: [...new Set(nodes.map((node) => (node === primary ? follower : node)))],
+  };
+}

@@ -1,0 +1,64 @@
+/** The swarm of part A, for a scenario and a hunt. */
+import { type Cluster, type Draw, type NodeId, swarm } from 'faultlab';
+import { durability } from './clauses.ts';
+import { type SeriesInput, type StoreKind, storeEnvelope } from './envelope.ts';
+import { numberedKeys } from './keys.ts';
+import { DISK_RECOVERY_MS, storeWorkload } from './store-workload.ts';
+import { trafficOf } from './traffic.ts';
+import type { ReplicatedKvContract } from './types.ts';
+
+const HOT_KEYS = numberedKeys(3);
+
+/** Leaves room for no record, for some, or for some but not for a second log. */
+function fillDisk(cluster: Cluster, draw: Draw): void {
+  const { s1 } = cluster.ids;
+  const roomBytes = draw.pick([0, 300, 3000]);
+  cluster.limitDisk(s1, cluster.diskBytes(s1) + roomBytes);
+  cluster.after(draw.pick([3, 30]), () => cluster.limitDisk(s1, Number.POSITIVE_INFINITY));
+}
+
+function beginSeries(cluster: Cluster, input: SeriesInput<StoreKind>, draw: Draw): NodeId {
+  const { s1 } = cluster.ids;
+  const workload = storeWorkload(cluster);
+  const traffic = trafficOf(cluster);
+  traffic.beginSeries(input, draw, {
+    put: (next) => workload.put(s1, draw.pick(HOT_KEYS), next, workload.newValue(input.valueBytes)),
+    insert: (next) => workload.put(s1, traffic.newKey(), next),
+    get: (next) => workload.get(s1, draw.pick(HOT_KEYS), next),
+    'failing disk': () => workload.failAllFsyncs(s1, draw.pick([2, 10])),
+    'full disk': () => fillDisk(cluster, draw),
+  });
+  return s1;
+}
+
+function prepare(cluster: Cluster): void {
+  const workload = storeWorkload(cluster);
+  cluster.onBoot((store) => {
+    // Later puts would hide what is lost.
+    cluster.after(0, () => {
+      for (const key of HOT_KEYS) workload.get(store, key);
+    });
+  });
+}
+
+function expectRecovered(cluster: Cluster): void {
+  const { s1 } = cluster.ids;
+  const workload = storeWorkload(cluster);
+  trafficOf(cluster).stop();
+  workload.awaitPendingCalls(s1);
+  cluster.run(DISK_RECOVERY_MS);
+  workload.readAllKeys(s1);
+  workload.expectPut(s1, 'when all faults were over', 'last');
+  workload.powerCycle(s1);
+  workload.readAllKeys(s1);
+  workload.expectLinearizable();
+}
+
+export const storeSwarm = () =>
+  swarm<ReplicatedKvContract, SeriesInput<StoreKind>>({
+    envelope: storeEnvelope,
+    clauses: [{ ...durability, afterRecovery: expectRecovered }],
+    operate: beginSeries,
+    prepare,
+    scale: { startMs: [0], busyMs: [20, 70], operations: [8, 20, 40], faults: [2, 5, 12] },
+  });

@@ -1,0 +1,43 @@
+/** The calls of a swarm: series that run on their own until the checks begin. */
+import type { Cluster, Draw } from 'faultlab';
+import type { SeriesInput } from './envelope.ts';
+
+/** Begins one step of each kind. The series goes on when the step calls `next`. */
+type Steps<Kind extends string> = Readonly<Record<Kind, (next: () => void) => void>>;
+
+class Traffic {
+  readonly #cluster: Cluster;
+  #newKeyCount = 0;
+  #isStopped = false;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  beginSeries<Kind extends string>(
+    { kinds, count }: SeriesInput<Kind>,
+    draw: Draw,
+    steps: Steps<Kind>,
+  ): void {
+    const thinkTimeMs = draw.pick([0, 0, 2, 30]);
+    const step = (left: number) => {
+      if (left === 0 || this.#isStopped) return;
+      steps[draw.pick(kinds)](() => this.#cluster.after(thinkTimeMs, () => step(left - 1)));
+    };
+    step(count);
+  }
+
+  /** The placeholder of a key that was never put. */
+  newKey(): string {
+    return `new${++this.#newKeyCount}`;
+  }
+
+  /** Ends all series, and repairs the disks that they have made fail. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const node of this.#cluster.nodes) this.#cluster.disarm(node);
+  }
+}
+
+export const trafficOf = (cluster: Cluster): Traffic =>
+  cluster.state('traffic', () => new Traffic(cluster));

@@ -1,0 +1,88 @@
+/**
+ * Part A: faults in the middle of a compaction. When a log is shortened is the student's choice, so
+ * one store first shows it. Its twins then get the same puts, and each meets another fault there.
+ */
+import type { Cluster, NodeId, Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { ROUND_BYTES, StoreRounds } from '../checks/store-rounds.ts';
+import { DISK_RECOVERY_MS, storeWorkload } from '../checks/store-workload.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+
+/** A compaction shows in the round in which it begins, or in the next. */
+const FAULTY_ROUNDS = 2;
+/** The most writes, and the most fsyncs, of these rounds at which a fault is tried. */
+const BOUNDARIES_MAX = 10;
+
+/** What a crash keeps, how many fsyncs fail in a row, and what follows the faulty rounds. */
+const CASES = [
+  { unsynced: 'lose', failures: 1, laterRounds: 0, reboots: true },
+  { unsynced: 'torn', failures: 1, laterRounds: 1, reboots: false },
+  { unsynced: 'keep', failures: 2, laterRounds: 1, reboots: true },
+] as const;
+
+/** Finds the rounds in which a store first compacts, and counts their disk operations. */
+function probe(cluster: Cluster, store: NodeId) {
+  const twin = new StoreRounds(cluster, store);
+  const countNow = () => ({
+    write: cluster.boundaryCount(store, 'write'),
+    fsync: cluster.boundaryCount(store, 'fsync'),
+  });
+  const counts = [countNow()];
+  const rounds = twin.putUntilCompacted(() => counts.push(countNow()));
+  const [before, after] = [counts.at(-1 - FAULTY_ROUNDS) ?? counts[0], countNow()];
+  const ordinalsOf = (boundary: 'write' | 'fsync') => {
+    const length = Math.min(BOUNDARIES_MAX, after[boundary] - (before?.[boundary] ?? 0));
+    return Array.from({ length }, (_, i) => i + 1);
+  };
+  return {
+    compacts: rounds !== undefined,
+    calmRounds: Math.max(0, (rounds ?? 0) - FAULTY_ROUNDS),
+    writes: ordinalsOf('write'),
+    fsyncs: ordinalsOf('fsync'),
+  };
+}
+
+export const compactionFaults: Scenario<ReplicatedKvContract> = {
+  id: 'A11',
+  title: 'a crash, a failed fsync or a full disk while the log is shortened loses nothing',
+  points: 2,
+  nodes: { s: 3 + 3 * BOUNDARIES_MAX },
+  seeds: seedsFor(CASES),
+  lookAt: 'the shortening of the log stops halfway: which files are left, and who uses them next?',
+  run(cluster) {
+    const { unsynced, failures, laterRounds, reboots } = caseOf(cluster, CASES);
+    const workload = storeWorkload(cluster);
+    const { s1 } = cluster.ids;
+    cluster.run(1);
+    workload.expectPut(s1, 'on a disk without any fault');
+    const [, first = s1, ...twins] = cluster.nodes;
+    const { compacts, calmRounds, writes, fsyncs } = probe(cluster, first);
+    const roomBytes = (FAULTY_ROUNDS + 0.5) * ROUND_BYTES;
+    const fillDisk = (store: NodeId) =>
+      cluster.limitDisk(store, cluster.diskBytes(store) + roomBytes);
+    const faults = [
+      fillDisk,
+      ...writes.map((n) => (store: NodeId) => cluster.crashAt(store, 'write', n)),
+      ...fsyncs.map((n) => (store: NodeId) => cluster.crashAt(store, 'fsync', n)),
+      ...fsyncs.map((n) => (store: NodeId) => workload.failFsyncs(store, [n, n + failures - 1])),
+    ];
+    for (const [i, store] of twins.slice(0, faults.length).entries()) {
+      const twin = new StoreRounds(cluster, store);
+      twin.putRounds(calmRounds);
+      cluster.onCrash(store, unsynced);
+      faults[i]?.(store);
+      twin.putRounds(FAULTY_ROUNDS + laterRounds);
+      workload.repairDisk(store);
+      if (faults[i] === fillDisk) cluster.limitDisk(store, Number.POSITIVE_INFINITY);
+      if (reboots || !cluster.isUp(store)) workload.powerCycle(store);
+      workload.readAllKeys(store);
+      cluster.run(DISK_RECOVERY_MS);
+      workload.expectPut(store, 'when the disk worked again');
+      // The next compaction meets what this one has left behind.
+      if (compacts) twin.putUntilCompacted();
+      workload.powerCycle(store);
+      workload.readAllKeys(store);
+    }
+    workload.expectLinearizable();
+  },
+};

@@ -1,0 +1,136 @@
+/** Part A: torn writes and bit rot, which a reader must tell apart. */
+import type { Cluster, NodeId, Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
+import { numberedKeys } from '../checks/keys.ts';
+import { DISK_DAMAGE } from '../checks/seeds.ts';
+import { StoreRounds } from '../checks/store-rounds.ts';
+import { storeWorkload } from '../checks/store-workload.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+import type { StoreGet, StorePut } from '../contract.ts';
+
+/** The first of the offsets from the end of a record at which each seed tears a batch. */
+const TEAR_OFFSETS = [-4, 5, 14, 23];
+const OFFSETS_PER_SEED = 9;
+const RANDOM_TEARS = 25;
+
+/** Crashes a store at one of its next writes, and checks that it can be written and booted again. */
+function tear(cluster: Cluster, writeOrdinal: number, valueLengths: readonly number[]): void {
+  const { s1 } = cluster.ids;
+  const workload = storeWorkload(cluster);
+  cluster.crashAt(s1, 'write', writeOrdinal);
+  for (const [i, length] of valueLengths.entries())
+    workload.put(s1, `k${i + 1}`, undefined, workload.newValue(length));
+  workload.awaitPendingCalls(s1);
+  cluster.disarm(s1);
+  cluster.restart(s1);
+  workload.expectPut(s1, 'after a torn write', 'k4');
+  workload.powerCycle(s1);
+  workload.readAllKeys(s1);
+}
+
+const isCorrupt = (reply: StorePut | StoreGet | undefined) =>
+  reply?.ok === false && reply.error === 'corrupt';
+
+/** Checks that a store answers a put and all gets with `corrupt`, or none. Returns which it is. */
+function expectAllOrNothing(cluster: Cluster, store: NodeId): boolean {
+  const workload = storeWorkload(cluster);
+  const isSound = store === cluster.ids.s1;
+  const replies: (StorePut | StoreGet | undefined)[] = [];
+  let putReply: StorePut | StoreGet | undefined;
+  workload.put(store, 'probe', (reply) => {
+    putReply = reply;
+  });
+  for (const key of workload.keysOf(store))
+    workload.get(store, key, (reply) => void replies.push(reply));
+  workload.awaitPendingCalls(store);
+  const corruptCount = replies.filter(isCorrupt).length;
+  cluster.expect(corruptCount === 0 || (corruptCount === replies.length && !isSound), {
+    kind: 'safety',
+    ruleId: 'half-corrupt',
+    rule: 'A store whose disk has rotted serves nothing, any other serves everything (contract, StoreError)',
+    evidence: `${store} said corrupt to ${corruptCount} of ${replies.length} gets; ${isSound ? 'its disk is sound' : 'one bit of its disk has rotted'}`,
+  });
+  cluster.expect(corruptCount === 0 || isCorrupt(putReply), {
+    kind: 'safety',
+    ruleId: 'corrupt-takes-puts',
+    rule: 'A store whose disk has rotted serves nothing (contract, StoreError)',
+    evidence: `${store} answered its gets with corrupt, and a put with ${JSON.stringify(putReply)}`,
+  });
+  return corruptCount > 0;
+}
+
+export const damage: readonly Scenario<ReplicatedKvContract>[] = [
+  {
+    id: 'A3',
+    title: 'an unfinished record is removed, and records after it are found again',
+    points: 4,
+    nodes: { s: 1 },
+    seeds: DISK_DAMAGE,
+    lookAt: 'where does the next record begin, when only a part of the one before it is there?',
+    run(cluster) {
+      const { s1 } = cluster.ids;
+      const workload = storeWorkload(cluster);
+      cluster.run(1);
+      for (let round = 0; round < 6; round++) {
+        cluster.onCrash(s1, 'torn');
+        cluster.crashAt(s1, 'write', 1);
+        workload.runClients(s1, { callers: 3, puts: 6, keys: 3, valueBytes: 40 * round });
+        workload.readAndCheckKeys(s1, 3);
+        workload.powerCycle(s1);
+        workload.readAndCheckKeys(s1, 3);
+      }
+      // A torn write keeps its first half. The second and third put share a write, and their
+      // lengths move its middle across the end of one record and the header of the next.
+      for (let i = 0; i < OFFSETS_PER_SEED; i++) {
+        cluster.onCrash(s1, 'torn');
+        tear(cluster, 2, [20, 30, 30 + 2 * (caseOf(cluster, TEAR_OFFSETS) + i)]);
+      }
+      for (let i = 0; i < RANDOM_TEARS; i++) {
+        cluster.onCrash(s1, 'seeded');
+        tear(cluster, 1, [0]);
+      }
+      workload.expectLinearizable();
+      cluster.sometimes('the store crashed', cluster.faultCount('crash') > 6);
+    },
+  },
+  {
+    id: 'A4',
+    title: 'a flipped bit is noticed, wherever it is, and never served',
+    points: 5,
+    nodes: { s: 24 },
+    seeds: DISK_DAMAGE,
+    lookAt: 'which bytes does the reader believe without a checksum?',
+    run(cluster) {
+      const { s1 } = cluster.ids;
+      const workload = storeWorkload(cluster);
+      const isCompacted = caseOf(cluster, [false, false, false, true]);
+      cluster.run(1);
+      workload.expectPut(s1, 'before anything rots');
+      for (const key of numberedKeys(caseOf(cluster, [8, 2, 1, 0]))) {
+        for (const store of cluster.nodes) workload.put(store, key);
+        for (const store of cluster.nodes) workload.awaitPendingCalls(store);
+      }
+      if (isCompacted)
+        for (const store of cluster.nodes) new StoreRounds(cluster, store).putUntilCompacted();
+      cluster.run(50);
+      let noticed = 0;
+      for (const [i, store] of cluster.nodes.entries()) {
+        cluster.onCrash(store, 'lose');
+        cluster.crash(store);
+        const lastByte = Math.max(0, cluster.diskBytes(store) - 1);
+        const atByte = [0, lastByte][i - 1] ?? cluster.draw.int(0, lastByte);
+        // The first store is the control: its disk stays intact.
+        if (i > 0) cluster.flipBit(store, atByte, cluster.draw.int(0, 7));
+        cluster.restart(store);
+        if (expectAllOrNothing(cluster, store)) noticed++;
+        // A boot that has found rot must not have destroyed the evidence.
+        workload.powerCycle(store, 'keep');
+        expectAllOrNothing(cluster, store);
+      }
+      workload.expectLinearizable();
+      cluster.reportMetric(
+        `${noticed} of ${cluster.nodes.length - 1} rotten bits noticed, 0 served`,
+      );
+    },
+  },
+];

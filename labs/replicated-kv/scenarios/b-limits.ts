@@ -1,0 +1,133 @@
+/** Part B at its limits: larger clusters, long absences, and faults while a snapshot is installed. */
+import type { Cluster, NodeId, Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { LONGEST_VALUE, ODD_PAIRS } from '../checks/keys.ts';
+import { expectOnAllDisks, expectRecovered, LAG_MS } from '../checks/recovery.ts';
+import { followerSwarm } from '../checks/replica-swarm.ts';
+import { SWARM_B } from '../checks/seeds.ts';
+import { copiesNeeded, powerCycle, putUntilCompacted, startInMode } from '../checks/steps.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+
+const MODES = ['quorum', 'quorum', 'sync', 'sync'] as const;
+/** The times between puts while too many followers are away. A primary must never give up. */
+const ABSENCE_MS = [1000, 5000, 24_000];
+
+type Fault = (cluster: Cluster<ReplicatedKvContract>, follower: NodeId) => void;
+
+const crashAt =
+  (boundary: 'write' | 'fsync', after: number): Fault =>
+  (cluster, follower) => {
+    cluster.onCrash(follower, after % 2 ? 'torn' : 'lose');
+    cluster.crashAt(follower, boundary, after);
+  };
+
+const loseFirstInstall =
+  (kind: 'request' | 'reply'): Fault =>
+  (cluster) => {
+    let isLost = false;
+    cluster.filter((message) => {
+      if (isLost || message.method !== 'install' || message.kind !== kind) return undefined;
+      isLost = true;
+      return 'drop';
+    });
+  };
+
+const failFsyncs: Fault = (cluster, follower) => cluster.failFsyncs(follower, 350);
+
+/** The primary sends the snapshot again before the first one is durable. */
+const slowDisk: Fault = (cluster, follower) => {
+  cluster.disk(follower, { fsyncMs: 300 });
+  cluster.after(400, () => cluster.disk(follower, { fsyncMs: 1 }));
+};
+
+/** What a follower meets as it comes back, one fault for each absence. */
+const INSTALL_FAULTS: readonly (readonly Fault[])[] = [
+  [crashAt('write', 1), crashAt('fsync', 2), loseFirstInstall('request'), failFsyncs],
+  [crashAt('fsync', 1), crashAt('write', 2), loseFirstInstall('reply'), slowDisk],
+  [crashAt('write', 3), crashAt('fsync', 3), crashAt('write', 4)],
+];
+
+export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
+  {
+    id: 'B10',
+    title: 'four or five replicas: a put waits for as many as the mode demands, however long',
+    points: 1,
+    nodes: { n: 4, v: 1, c: 2 },
+    sizes: [
+      { n: 4, v: 1, c: 2 },
+      { n: 5, v: 1, c: 2 },
+    ],
+    seeds: seedsFor(MODES),
+    lookAt: 'how many different replicas are enough, and what if one is away for long?',
+    run(cluster) {
+      const { c1, n1 } = cluster.ids;
+      const mode = caseOf(cluster, MODES);
+      const workload = startInMode(cluster, mode);
+      workload.expectPut(c1, 'k1', 'all replicas are well');
+      const followers = cluster.draw.shuffle(workload.others(n1));
+      const spareCount = workload.replicas.length - copiesNeeded(mode, workload.replicas.length);
+      const [needed = '', ...spare] = followers.slice(0, spareCount + 1);
+      for (const node of spare) cluster.crash(node);
+      workload.expectPut(
+        c1,
+        'k2',
+        `mode ${mode} can do without ${spare.join(' and ') || 'nobody'}`,
+      );
+      cluster.isolate(needed);
+      // The invariants fail the run if one of these puts is acknowledged.
+      for (const ms of ABSENCE_MS) {
+        for (const key of ['k1', 'k2', 'k3']) workload.put(c1, key);
+        cluster.run(ms);
+      }
+      cluster.heal();
+      for (const node of spare) cluster.restart(node);
+      workload.expectConverged();
+      const situation = `a value has ${LONGEST_VALUE} characters`;
+      workload.put(c1, 'long', undefined, workload.newValue(LONGEST_VALUE));
+      workload.awaitPendingCalls();
+      workload.expectPut(c1, 'k1', situation);
+      expectOnAllDisks(cluster, expectRecovered(cluster));
+    },
+  },
+  {
+    id: 'B11',
+    title: 'a follower gets its snapshot although messages are lost, its disk fails or it crashes',
+    points: 1,
+    nodes: { n: 3, v: 1, c: 2 },
+    seeds: seedsFor(INSTALL_FAULTS),
+    lookAt: 'an install stops halfway: what is on the disk, and what does the primary send next?',
+    run(cluster) {
+      const { c1, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all replicas are well');
+      for (const [i, fault] of caseOf(cluster, INSTALL_FAULTS).entries()) {
+        cluster.isolate(n3);
+        // Nobody puts these keys again, so that only snapshots carry them on.
+        workload.put(c1, `cold${i}`);
+        if (i === 0) for (const [key, value] of ODD_PAIRS) workload.put(c1, key, undefined, value);
+        putUntilCompacted(cluster, c1);
+        fault(cluster, n3);
+        cluster.heal();
+        cluster.runUntil(() => !cluster.isUp(n3), 1000);
+        cluster.disarm(n3);
+        cluster.restart(n3);
+        workload.expectConverged();
+        cluster.run(LAG_MS);
+        cluster.isolate(n3);
+        powerCycle(cluster, n3);
+        workload.expectConverged(workload.replicas, 0);
+      }
+      cluster.heal();
+      expectOnAllDisks(cluster, expectRecovered(cluster));
+    },
+  },
+  {
+    id: 'B12',
+    title: 'any mix of faults of followers, disks and appends breaks no promise, in any mode',
+    points: 1,
+    seeds: SWARM_B,
+    lookAt:
+      'what had this follower confirmed, what was on its disk, and what did the primary count?',
+    ...followerSwarm(),
+  },
+];

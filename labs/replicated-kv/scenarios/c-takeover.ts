@@ -1,0 +1,222 @@
+/** Part C at its limits: faults during a failover, diverged replicas, and long outages. */
+import type { Cluster, NodeId, Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { crashAll, dropFirst } from '../../kit/faults.ts';
+import { expectQuiet } from '../checks/costs.ts';
+import { briskEnvelope } from '../checks/envelope.ts';
+import { expectOnAllDisks, expectRecovered } from '../checks/recovery.ts';
+import { swarmOver, withoutReads } from '../checks/replica-swarm.ts';
+import {
+  FAILOVER_WITHIN_MS,
+  RECOVERY_WITHIN_MS,
+  replicaWorkload,
+} from '../checks/replica-workload.ts';
+import { SCRIPTED, SWARM_C } from '../checks/seeds.ts';
+import {
+  awaitNextView,
+  expectNothingLost,
+  powerCycle,
+  putUntilCompacted,
+  restartSlowly,
+  startInMode,
+} from '../checks/steps.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+import { VIEW_SERVICE } from '../contract.ts';
+
+const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
+
+/** Whose disks are slow, and who never hears of the next epoch and so helps the old primary. */
+const RACES = [
+  { slow: ['n2', 'n3'], unfenced: 'n1' },
+  { slow: ['n1'], unfenced: 'n3' },
+  { slow: ['n1', 'n2', 'n3'], unfenced: 'n3' },
+] as const;
+
+/** What a replica meets at the moment at which it is named primary. */
+const TAKEOVER_FAULTS: readonly ((cluster: Cluster, primary: NodeId) => void)[] = [
+  (cluster, primary) => cluster.failFsyncs(primary, 200),
+  (cluster, primary) => cluster.failNextFsync(primary),
+  (cluster, primary) => cluster.crashAt(primary, 'write', 1),
+  (cluster, primary) => cluster.crashAt(primary, 'fsync', 1),
+  (cluster, primary) => cluster.crashAt(primary, 'fsync', 2),
+  (cluster, primary) => cluster.crashAt(primary, 'send', 1, 'append'),
+  (cluster, primary) => cluster.disk(primary, { fsyncMs: 130 }),
+  (cluster, primary) => cluster.disk(primary, { fsyncMs: 400 }),
+];
+
+/** Which side of a partition puts so much that it replaces its log by a snapshot. */
+const DIVERGENCES = [
+  { isOldLong: false, isNewLong: false },
+  { isOldLong: true, isNewLong: false },
+  { isOldLong: false, isNewLong: true },
+  { isOldLong: true, isNewLong: true },
+];
+
+const OUTAGE_MS = 20_000;
+/** Enough for epochs of two digits. */
+const CALM_FAILOVERS = 11;
+
+/** Loses the polls of the primary until the next view, heals all links, and returns its primary. */
+function replacePrimary(cluster: Cluster<ReplicatedKvContract>): NodeId {
+  const { primary, view } = replicaWorkload(cluster);
+  cluster.filter(({ method, from }) =>
+    method === 'view' && from === primary ? 'drop' : undefined,
+  );
+  const next = awaitNextView(cluster, view?.epoch ?? 0);
+  cluster.filter(undefined);
+  cluster.heal();
+  return next;
+}
+
+export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
+  {
+    id: 'C19',
+    title:
+      'an entry that is on its way to the disk when a fence comes is reported, or never counts',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: seedsFor(RACES, 2),
+    lookAt: 'a fence comes during the fsync of an entry: what do the two answers say?',
+    run(cluster) {
+      const { ids } = cluster;
+      const { slow, unfenced } = caseOf(cluster, RACES);
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(ids.c1, 'k1', 'all is well');
+      for (const node of slow) cluster.disk(ids[node], { fsyncMs: 30 });
+      cluster.filter(({ method, from, to }) => {
+        const isSilenced = method === 'view' && (from === ids.n1 || from === ids[unfenced]);
+        return isSilenced || (method === 'fence' && to === ids[unfenced]) ? 'drop' : undefined;
+      });
+      cluster.run(250);
+      for (let i = 1; i <= 30; i++) {
+        workload.put(ids.c1, `a${i}`);
+        cluster.run(10);
+      }
+      cluster.run(200);
+      cluster.filter(undefined);
+      for (const node of slow) cluster.disk(ids[node], { fsyncMs: 1 });
+      expectRecovered(cluster);
+      expectNothingLost(cluster);
+    },
+  },
+  {
+    id: 'C20',
+    title: 'a replica whose disk fails, or that crashes, as it becomes primary blocks nobody',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: SCRIPTED,
+    lookAt: 'a replica is named primary, and cannot begin: what does it tell the view service?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const mode = caseOf(cluster, ['quorum', 'sync', 'quorum'] as const);
+      const workload = startInMode(cluster, mode);
+      workload.expectPut(c1, 'k1', 'all is well');
+      // One follower misses each of these epochs, so that `choose` must compare them.
+      for (let i = 1; i <= CALM_FAILOVERS; i++) {
+        const [behind] = cluster.draw.shuffle(workload.others(replacePrimary(cluster)));
+        if (mode === 'quorum') cluster.cut(workload.primary, behind ?? []);
+        workload.expectPut(c2, `k${i + 1}`, 'the primary was replaced', FAILOVER_WITHIN_MS);
+      }
+      cluster.heal();
+      workload.expectConverged();
+      expectQuiet(cluster, `after ${CALM_FAILOVERS} failovers`);
+      for (const [i, fault] of cluster.draw.shuffle(TAKEOVER_FAULTS).entries()) {
+        const next = replacePrimary(cluster);
+        fault(cluster, next);
+        workload.put(c2, `a${i}`);
+        cluster.runUntil(() => !cluster.isUp(next), 500);
+        cluster.disarm(next);
+        cluster.disk(next, { fsyncMs: 1 });
+        cluster.restart(next);
+        workload.expectPut(c1, `b${i}`, `${next} is well again`, RECOVERY_WITHIN_MS);
+      }
+      expectRecovered(cluster);
+      expectNothingLost(cluster);
+    },
+  },
+  {
+    id: 'C21',
+    title: 'async: replicas that have applied what a failover lost give it up, on their disks too',
+    points: 1,
+    nodes: { n: 5, v: 1, c: 2 },
+    seeds: seedsFor(DIVERGENCES),
+    lookAt:
+      'a follower has applied entries that the new primary lacks: how does it get rid of them?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
+      const { isOldLong, isNewLong } = caseOf(cluster, DIVERGENCES);
+      const workload = startInMode(cluster, 'async');
+      for (const key of ['k1', 'kept']) workload.expectPut(c1, key, 'all is well');
+      workload.expectConverged();
+      cluster.partition([n1, n2, c1], [n3, n4, n5, VIEW_SERVICE, c2]);
+      for (const key of ['kept', 'lost1', 'lost2', 'lost3', 'lost4']) workload.put(c1, key);
+      workload.awaitPendingCalls();
+      if (isOldLong) putUntilCompacted(cluster, c1, n1);
+      awaitNextView(cluster, 1);
+      workload.expectPut(c2, 'k1', `${n1} and ${n2} are cut off`, FAILOVER_WITHIN_MS);
+      if (isNewLong) putUntilCompacted(cluster, c2);
+      powerCycle(cluster, cluster.draw.pick([n1, n2]));
+      cluster.heal();
+      expectOnAllDisks(cluster, expectRecovered(cluster));
+    },
+  },
+  {
+    id: 'C22',
+    title: 'through lost answers and long outages every call ends, and no put is done twice',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: SCRIPTED,
+    lookAt: 'what does a caller wait for, for how long, and what does it know when it gives up?',
+    run(cluster) {
+      const { c1, c2, n1 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      for (const lost of ['reply', 'request']) {
+        dropFirst(cluster, 1, ({ kind, method }) => method === 'put' && kind === lost);
+        workload.put(c1, 'k1');
+        workload.awaitPendingCalls();
+        workload.expectGet(c2, 'k1', `the ${lost} of a put was lost`, c1);
+      }
+      // c1 still asks n1. If that passes puts on to the new primary, it hears no answer.
+      workload.expectPut(c1, 'k1', 'nothing is lost any more');
+      cluster.isolate(n1);
+      replacePrimary(cluster);
+      workload.expectPut(c2, 'k1', `${n1} was replaced`, FAILOVER_WITHIN_MS);
+      cluster.run(200);
+      dropFirst(
+        cluster,
+        1,
+        ({ method, to, kind }) => method === 'put' && kind === 'reply' && to === n1,
+      );
+      workload.put(c1, 'k1');
+      workload.awaitPendingCalls();
+      cluster.filter(undefined);
+      const callAll = () => {
+        workload.put(c1, 'k1');
+        workload.get(c2, 'k1');
+        workload.awaitPendingCalls();
+      };
+      const { primary, replicas } = workload;
+      const followers = workload.others(primary);
+      const down = caseOf(cluster, [[primary, ...followers.slice(1)], followers, replicas]);
+      crashAll(cluster, down);
+      callAll();
+      for (const client of cluster.clients) cluster.isolate(client);
+      callAll();
+      cluster.run(OUTAGE_MS);
+      cluster.heal();
+      for (const node of down) restartSlowly(cluster, node, 300);
+      workload.expectPut(c1, 'k2', 'all replicas are back', RECOVERY_WITHIN_MS);
+      workload.expectGet(c2, 'k1', 'puts are acknowledged again', c1);
+      expectRecovered(cluster);
+    },
+  },
+  {
+    id: 'C23',
+    title: 'any mix of faults breaks no promise, in any mode and with three to five replicas',
+    points: 1,
+    seeds: SWARM_C,
+    lookAt: 'which replica was primary of which epoch, and what had the others promised by then?',
+    ...swarmOver(withoutReads(briskEnvelope)),
+  },
+];
