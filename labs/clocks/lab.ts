@@ -1,6 +1,8 @@
 /** Clocks: the definition of the lab. */
 
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { eventsOf } from './checks/workload.ts';
 import { benchmark } from './feedback/benchmark.ts';
@@ -9,11 +11,15 @@ import { outputFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { lamport } from './scenarios/a-lamport.ts';
+import { lamportLimits } from './scenarios/a-limits.ts';
+import { vectorLimits } from './scenarios/b-limits.ts';
 import { vector } from './scenarios/b-vector.ts';
 import { hlc } from './scenarios/c-hlc.ts';
 import { commitWait } from './scenarios/d-commit-wait.ts';
+import { storeLimits } from './scenarios/d-limits.ts';
+import { hunts } from './scenarios/h-swarm.ts';
 
-const clock = ['local', 'send', 'remember'];
+const clock = ['local', 'send', 'skip', 'remember', 'compare'];
 
 export default defineLab({
   slug: 'clocks',
@@ -25,7 +31,7 @@ export default defineLab({
   methods: {
     l: [...clock, 'sort'],
     m: ['acquire', 'release'],
-    v: [...clock, 'compare'],
+    v: clock,
     b: ['broadcast', 'answerAtOnce'],
     h: [...clock, 'burst'],
     t: ['commit', 'read', 'readAt'],
@@ -42,11 +48,14 @@ export default defineLab({
   explain,
   prepare: (cluster) => void eventsOf(cluster),
   diagnose,
+  clauses,
+  envelope,
   invariants,
+  hunts,
   parts: [
-    { id: 'A', title: 'Lamport clocks', scenarios: lamport },
-    { id: 'B', title: 'Vector clocks', scenarios: vector },
+    { id: 'A', title: 'Lamport clocks', scenarios: [...lamport, ...lamportLimits] },
+    { id: 'B', title: 'Vector clocks', scenarios: [...vector, ...vectorLimits] },
     { id: 'C', title: 'Hybrid logical clocks', scenarios: hlc },
-    { id: 'D', title: 'Commit wait', scenarios: commitWait },
+    { id: 'D', title: 'Commit wait', scenarios: [...commitWait, ...storeLimits] },
   ],
 });

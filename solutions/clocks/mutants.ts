@@ -83,6 +83,30 @@ export default defineMutants([
     replace:
       'if (sent.time >= this.#time) this.#time = sent.time + 1;\n    return { time: this.#time, node: this.#node };',
   }),
+  lamport('sixteen-bit-time', {
+    bug: 'The time is kept in 16 bits.',
+    killedBy: 'A10',
+    find: 'this.#time++;',
+    replace: 'this.#time = (this.#time + 1) & 0xffff;',
+  }),
+  lamport('first-digit-decides', {
+    bug: 'In a tie only the first digit of each name is compared.',
+    killedBy: 'A10',
+    find: 'return a.node < b.node ? -1 : 1;',
+    replace: 'return a.node.charCodeAt(1) - b.node.charCodeAt(1);',
+  }),
+  lamport('never-equal', {
+    bug: 'A stamp comes after a copy of itself.',
+    killedBy: 'A10',
+    find: 'if (a.node === b.node) return 0;',
+    replace: 'if (a === b) return 0;',
+  }),
+  lamport('stamp-of-the-sender', {
+    bug: 'The stamp of an arrival names the node that sent the message.',
+    killedBy: 'A1',
+    find: 'return this.tick();',
+    replace: 'return { ...sent, time: this.tick().time };',
+  }),
   // ── The mutex ───────────────────────────────────────────────────────────────────────────────
   mutex('enters-when-first-in-queue', {
     bug: 'A node enters when no request that it knows of is before its own; it waits for nobody.',
@@ -242,6 +266,50 @@ class Mutex implements MutexLike {`,
     replace:
       "if (kind === 'release') this.#requests.delete(from);\n    if (kind === 'acknowledge') this.#enterIfFirst();",
   }),
+  mutex('holder-does-not-listen', {
+    bug: 'A holder does not show requests to its clock, so its next request may come before them.',
+    killedBy: 'A11',
+    find: 'this.#clock.receive(stamp);\n    this.#heard.set(from, stamp);',
+    replace: `const isHolder = this.#requests.has(this.#link.id) && this.#enter === undefined;
+    if (!isHolder) this.#clock.receive(stamp);
+    this.#heard.set(from, stamp);`,
+  }),
+  {
+    name: 'any-later-message-is-a-permit',
+    bug: 'Answers are deferred instead of keeping a queue, but any later message counts as one, even a late answer to the last request.',
+    killedBy: 'A11',
+    edit: [
+      {
+        file: 'mutex.ts',
+        find: 'if (node !== this.#link.id && compareLamport(stamp, own) < 0) return;',
+        replace: 'void [node, stamp];',
+      },
+      {
+        file: 'mutex.ts',
+        find: "this.#link.send(from, { kind: 'acknowledge', stamp: this.#clock.tick() });",
+        replace: `const own = this.#requests.get(this.#link.id);
+      if (own === undefined || (this.#enter !== undefined && compareLamport(stamp, own) < 0)) {
+        this.#link.send(from, { kind: 'acknowledge', stamp: this.#clock.tick() });
+      }`,
+      },
+    ],
+  },
+  mutex('requests-expire', {
+    bug: 'The request of another node is forgotten after half a minute.',
+    killedBy: 'A11',
+    find: 'this.#requests.set(from, stamp);',
+    replace: `this.#requests.set(from, stamp);
+      setTimeout(() => {
+        if (this.#requests.get(from) === stamp) this.#requests.delete(from);
+        this.#enterIfFirst();
+      }, 30_000);`,
+  }),
+  mutex('four-answers-will-do', {
+    bug: 'A node waits for four others at most.',
+    killedBy: 'A12',
+    find: 'for (const peer of this.#link.peers) {\n      const heard',
+    replace: 'for (const peer of this.#link.peers.slice(0, 4)) {\n      const heard',
+  }),
   // ── Vector clocks ───────────────────────────────────────────────────────────────────────────
   vector('merge-by-sum', {
     bug: 'What the sender knew is added to what this node knows.',
@@ -311,6 +379,12 @@ class Mutex implements MutexLike {`,
     find: '  return both;',
     replace:
       '  return Object.fromEntries(Object.entries(both).sort((x, y) => y[1] - x[1]).slice(0, 3));',
+  }),
+  vector('twenty-entries-at-most', {
+    bug: 'A vector is pruned to the twenty nodes that it has learnt of last, as Dynamo does.',
+    killedBy: 'B9',
+    find: '  return both;',
+    replace: '  return Object.fromEntries(Object.entries(both).slice(-20));',
   }),
   // ── Causal broadcast ────────────────────────────────────────────────────────────────────────
   broadcast('delivered-on-arrival', {
@@ -414,6 +488,50 @@ class Mutex implements MutexLike {`,
     find: 'this.#delivered[from] = (this.#delivered[from] ?? 0) + 1;\n    this.#deliver(text, from);',
     replace:
       'this.#deliver(text, from);\n    this.#delivered[from] = (this.#delivered[from] ?? 0) + 1;',
+  }),
+  broadcast('known-by-its-text', {
+    bug: 'A message whose text is waiting already is taken for a copy.',
+    killedBy: 'B10',
+    find: 'this.#waiting.add({ message, from });',
+    replace: `const isCopy = [...this.#waiting].some((other) => other.message.text === message.text);
+      if (!isCopy) this.#waiting.add({ message, from });`,
+  }),
+  broadcast('room-for-a-thousand', {
+    bug: 'At most a thousand messages may wait. Further ones are dropped.',
+    killedBy: 'B10',
+    find: 'this.#waiting.add({ message, from });',
+    replace: 'if (this.#waiting.size < 1000) this.#waiting.add({ message, from });',
+  }),
+  {
+    name: 'answer-is-put-off',
+    bug: 'A broadcast from inside `deliver` is put off until that has returned.',
+    killedBy: 'B8',
+    edit: [
+      {
+        file: 'broadcast.ts',
+        find: '  broadcast(text: string): void {\n',
+        replace:
+          '  #isDelivering = false;\n\n  broadcast(text: string): void {\n    if (this.#isDelivering) return queueMicrotask(() => this.broadcast(text));\n',
+      },
+      {
+        file: 'broadcast.ts',
+        find: '    this.#deliver(text, from);',
+        replace:
+          '    this.#isDelivering = true;\n    this.#deliver(text, from);\n    this.#isDelivering = false;',
+      },
+    ],
+  },
+  broadcast('looks-at-three', {
+    bug: 'Only the first three messages that wait are looked at.',
+    killedBy: 'B11',
+    find: 'for (const waiting of this.#waiting)',
+    replace: 'for (const waiting of [...this.#waiting].slice(0, 3))',
+  }),
+  broadcast('looks-a-second-later', {
+    bug: 'Messages are looked at a second after their arrival.',
+    killedBy: 'B5',
+    find: '      this.#deliverWaiting();\n    });',
+    replace: '      setTimeout(() => this.#deliverWaiting(), 1000);\n    });',
   }),
   // ── Hybrid logical clocks ───────────────────────────────────────────────────────────────────
   hlc('wall-clock-only', {
@@ -541,6 +659,24 @@ class Mutex implements MutexLike {`,
     killedBy: 'C1',
     find: 'const physicalMs = this.#physicalMs();',
     replace: 'const physicalMs = 1000 * Math.floor(this.#physicalMs() / 1000);',
+  }),
+  hlc('offset-counts-the-logical-part', {
+    bug: 'The offset is checked on the whole stamp, so one at the limit is refused unless its logical part is 0.',
+    killedBy: 'C7',
+    find: 'sent.wallMs > this.#physicalMs() + this.#maxOffsetMs',
+    replace: 'compareHlc(sent, { wallMs: this.#physicalMs() + this.#maxOffsetMs, logical: 0 }) > 0',
+  }),
+  hlc('carries-too-soon', {
+    bug: 'The next millisecond is used although the highest logical part is still free.',
+    killedBy: 'C4',
+    find: 'known.logical < LOGICAL_MAX',
+    replace: 'known.logical + 1 < LOGICAL_MAX',
+  }),
+  hlc('equal-is-after', {
+    bug: 'The comparison never says that two stamps are equal.',
+    killedBy: 'C8',
+    find: 'a.wallMs - b.wallMs || a.logical - b.logical',
+    replace: 'a.wallMs - b.wallMs || a.logical - b.logical || 1',
   }),
   // ── Commit wait ─────────────────────────────────────────────────────────────────────────────
   store('no-commit-wait', {
@@ -743,6 +879,38 @@ class Mutex implements MutexLike {`,
     killedBy: 'D4',
     find: '    await this.#waitUntilPast(at);\n    return this.#newest',
     replace: '    await this.#waitUntilPast(Math.min(at, this.#lastAt));\n    return this.#newest',
+  }),
+  store('timestamp-rounded-down', {
+    bug: 'The timestamp is rounded down to a whole millisecond, which may be past already.',
+    killedBy: 'D7',
+    find: 'this.#time.now().latestMs, this',
+    replace: 'Math.floor(this.#time.now().latestMs), this',
+  }),
+  store('a-hundred-versions', {
+    bug: 'Only the last hundred versions of a key are kept.',
+    killedBy: 'D8',
+    find: 'versions.push({ value, at });',
+    replace: 'if (versions.push({ value, at }) > 100) versions.shift();',
+  }),
+  store('same-value-is-no-version', {
+    bug: 'A commit of the value that the key has already writes no version.',
+    killedBy: 'D8',
+    find: 'versions.push({ value, at });',
+    replace: 'if (versions.at(-1)?.value !== value) versions.push({ value, at });',
+  }),
+  store('trusts-its-timer', {
+    bug: 'A commit sleeps once for the width of the interval, although its timer may be fast.',
+    killedBy: 'D8',
+    find: '    await this.#waitUntilPast(at);\n    return at;',
+    replace:
+      '    await sleep(at - this.#time.now().earliestMs);\n    this.#pastMs = Math.max(this.#pastMs, at + 1e-3);\n    return at;',
+  }),
+  store('snapshot-delays-commits', {
+    bug: 'A snapshot ahead of the clock pushes all later timestamps beyond its own.',
+    killedBy: 'D9',
+    find: '    await this.#waitUntilPast(at);\n    return this.#newest',
+    replace:
+      '    this.#lastAt = Math.max(this.#lastAt, at);\n    await this.#waitUntilPast(at);\n    return this.#newest',
   }),
   store('snapshot-by-its-own-wall-clock', {
     bug: 'A snapshot waits until Date.now() shows its time.',

@@ -12,6 +12,13 @@ const broadcast = file('broadcast.ts');
 const hlc = file('hlc.ts');
 const store = file('store.ts');
 
+/** Makes a method throw unless `condition` holds when it is called. */
+const demand = (edit: typeof mutex, signature: string, condition: string) =>
+  edit(
+    signature,
+    `${signature}\n    if (!(${condition})) throw new Error(${JSON.stringify(`not so: ${condition}`)});`,
+  );
+
 const variants: readonly Variant[] = [
   {
     name: 'clock-in-steps-of-ten',
@@ -40,8 +47,19 @@ const variants: readonly Variant[] = [
         "this.#link.send(from, { kind: 'acknowledge', stamp: this.#clock.tick() });",
         `const own = this.#requests.get(this.#link.id);
       if (own === undefined || (this.#enter !== undefined && compareLamport(stamp, own) < 0)) {
+        this.#requests.delete(from);
         this.#link.send(from, { kind: 'acknowledge', stamp: this.#clock.tick() });
       }`,
+      ),
+      mutex(
+        'this.#heard.set(from, stamp);',
+        "if (kind === 'acknowledge') this.#heard.set(from, stamp);",
+      ),
+      mutex(
+        "this.#sendAll({ kind: 'release', stamp: this.#clock.tick() });",
+        `for (const node of this.#requests.keys())
+      this.#link.send(node, { kind: 'acknowledge', stamp: this.#clock.tick() });
+    this.#requests.clear();`,
       ),
     ],
   },
@@ -134,6 +152,49 @@ const variants: readonly Variant[] = [
     name: 'timestamps-a-little-late',
     what: 'The timestamp is 3 ms after the end of the interval.',
     edit: [store('this.#time.now().latestMs, this', 'this.#time.now().latestMs + 3, this')],
+  },
+  {
+    name: 'mutex-polls',
+    what: 'A node that waits looks every 2 ms whether it may enter.',
+    edit: [
+      mutex('    this.#enterIfFirst();\n', ''),
+      mutex(
+        'this.#enter = resolve;',
+        'const timer = setInterval(() => this.#enterIfFirst(), 2);\n      this.#enter = () => resolve(clearInterval(timer));',
+      ),
+    ],
+  },
+  {
+    name: 'broadcast-polls',
+    what: 'Messages that have arrived are looked at 100 ms later.',
+    edit: [
+      broadcast(
+        '      this.#deliverWaiting();\n    });',
+        '      setTimeout(() => this.#deliverWaiting(), 100);\n    });',
+      ),
+    ],
+  },
+  {
+    name: 'whole-timestamps',
+    what: 'A timestamp is rounded up, and a call that waits asks the clock every 5 ms.',
+    edit: [
+      store('this.#time.now().latestMs, this', 'Math.ceil(this.#time.now().latestMs), this'),
+      store('sleep(Math.max(1, at - this.#pastMs))', 'sleep(5)'),
+    ],
+  },
+  {
+    name: 'strict',
+    what: 'It throws when the grader breaks a promise of the contract.',
+    edit: [
+      demand(mutex, 'acquire(): Promise<void> {', '!this.#requests.has(this.#link.id)'),
+      demand(mutex, 'release(): void {', 'this.#requests.has(this.#link.id) && !this.#enter'),
+      demand(lamport, 'receive(sent: LamportStamp): LamportStamp {', 'sent.node !== this.#node'),
+      demand(broadcast, 'broadcast(text: string): void {', "typeof text === 'string'"),
+      demand(hlc, 'tick(): HlcTimestamp {', 'Number.isInteger(this.#physicalMs())'),
+      demand(store, 'at: number): Promise<Version | null> {', 'Number.isFinite(at)'),
+      // No interval ends before a time that was certainly past.
+      demand(store, '#isPast(at: number): boolean {', 'this.#time.now().latestMs >= this.#pastMs'),
+    ],
   },
   {
     name: 'independent',

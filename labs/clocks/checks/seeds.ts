@@ -6,3 +6,4 @@ export const SCRIPTED = { test: 4, grade: 20 };
 export const RANDOM = { test: 15, grade: 100 };
 /** A scripted scenario of part D, whose seeds also decide which clock is ahead. */
 export const COMMIT_WAIT = { test: 5, grade: 25 };
+export const SWARM = { test: 100, grade: 200 };

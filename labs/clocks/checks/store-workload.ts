@@ -3,16 +3,17 @@
  * announce, and the clients of the stores.
  */
 
-import type { Cluster, NodeId } from 'faultlab';
-import { formatSeconds } from '../../kit/format.ts';
+import type { NodeId, RequestOutcome } from 'faultlab';
 import type { Interval, Version } from '../contract.ts';
+import { RECOVERY_MS } from './limits.ts';
+import { describeCall, type StoreCall, StoreCalls } from './store-calls.ts';
 import type { ClocksCluster } from './types.ts';
 
 /** The key that lives on a node: `k2` on `t2`. */
 export const keyOn = (node: NodeId) => node.replace(/^t/, 'k');
 
-/** The time by which a commit wait may exceed the width of the clock's uncertainty interval. */
-export const SLACK_MS = 10;
+/** The rates of a clock that is exact, as fast as allowed, or as slow. */
+export const RATES = { exact: 1, fast: 1.00019, slow: 0.99981 };
 
 interface ClockState {
   /** By how much the wall clock was ahead of the absolute time at `sinceMs`. */
@@ -21,17 +22,23 @@ interface ClockState {
   readonly rate: number;
 }
 
+type Then<Value> = (value: Value) => void;
+
 export class StoreWorkload {
-  readonly #cluster: Cluster;
+  readonly #cluster: ClocksCluster;
   readonly #clocks = new Map<NodeId, ClockState>();
-  readonly #pending = new Map<string, number>();
+  readonly #calls: StoreCalls;
+  /** The calls whose next step is still to come: they have just ended, or their node is paused. */
+  #deferredCount = 0;
   #valueCount = 0;
-  #callCount = 0;
   /** The number of calls that have been answered. */
   answeredCount = 0;
+  /** The timestamps that commits have resolved to. */
+  readonly timestamps: number[] = [];
 
   constructor(cluster: ClocksCluster) {
     this.#cluster = cluster;
+    this.#calls = new StoreCalls(cluster);
   }
 
   #clockOf(node: NodeId): ClockState {
@@ -60,6 +67,7 @@ export class StoreWorkload {
     if (jumpMs !== 0) this.#cluster.jumpClock(node, jumpMs);
     this.#clocks.set(node, { ...this.#clockOf(node), offsetMs, sinceMs: this.#cluster.nowMs });
     this.#cluster.invoke(node, 'synchronised', uncertaintyMs);
+    this.#calls.excuseCallsOn(node);
   }
 
   /** Sets the clocks as far apart as allowed: one ahead, one behind, one exact. */
@@ -74,50 +82,82 @@ export class StoreWorkload {
     });
   }
 
-  now(node: NodeId): Interval {
-    return this.#cluster.invoke(node, 'now') as Interval;
+  /** The interval of a node's clock, unless the node is paused. */
+  now(node: NodeId): Interval | undefined {
+    return this.#cluster.invoke(node, 'now');
   }
 
-  /** Commits a new value. `onDone` runs at the simulated time at which the commit resolves. */
-  commit(node: NodeId, key: string, onDone: (at: number) => void = () => {}): void {
-    const value = `v${++this.#valueCount}`;
-    this.#call(node, 'commit', [key, value], (at) => onDone(at as number));
+  /** Commits a value, by default a new one. `then` runs at the time at which the commit resolves. */
+  commit(node: NodeId, key: string, then?: Then<number>, value = `v${++this.#valueCount}`): void {
+    this.#call<number>(
+      { node, key, method: 'commit' },
+      (done) => this.#cluster.request(node, 'commit', [key, value], done),
+      (at) => {
+        this.timestamps.push(at);
+        then?.(at);
+      },
+    );
   }
 
-  read(node: NodeId, key: string, onDone: (version: Version | null) => void = () => {}): void {
-    this.#call(node, 'read', [key], (version) => onDone(version as Version | null));
+  read(node: NodeId, key: string, then?: Then<Version | null>): void {
+    this.#call(
+      { node, key, method: 'read' },
+      (done) => this.#cluster.request(node, 'read', [key], done),
+      then,
+    );
   }
 
-  readAt(node: NodeId, key: string, at: number): void {
-    this.#call(node, 'readAt', [key, at], () => {});
+  readAt(node: NodeId, key: string, at: number, then?: Then<Version | null>): void {
+    this.#call(
+      { node, key, method: 'readAt', at },
+      (done) => this.#cluster.request(node, 'readAt', [key, at], done),
+      then,
+    );
   }
 
-  #call(
-    node: NodeId,
-    method: string,
-    args: readonly unknown[],
-    onDone: (value: unknown) => void,
+  /**
+   * Commits on a node whose interval ends just after the absolute time. This commit gets the lowest
+   * timestamp that is possible now, and so exposes whatever was seen too early.
+   */
+  commitOnSlowestClock(node: NodeId): void {
+    // The wall clock is rounded down, so its interval ends earliest just before it ticks.
+    const uncertaintyMs = (this.#cluster.nowMs % 1) + 0.01;
+    this.synchronise(node, -uncertaintyMs, uncertaintyMs);
+    this.commit(node, keyOn(node));
+  }
+
+  #call<Value>(
+    call: StoreCall,
+    request: (done: Then<RequestOutcome<Value>>) => void,
+    then: Then<Value> | undefined,
   ): void {
-    if (this.#cluster.isPaused(node)) {
-      this.#cluster.after(20, () => this.#call(node, method, args, onDone));
+    if (this.#cluster.isPaused(call.node)) {
+      this.#defer(20, () => this.#call(call, request, then));
       return;
     }
-    const call = `call ${++this.#callCount}, ${method} ${args.join(' ')} on ${node}`;
-    this.#pending.set(call, this.#cluster.nowMs);
-    this.#cluster.request(node, method, args, (outcome) => {
+    const end = this.#calls.begin(call, this.now(call.node));
+    request((outcome) => {
       if (!outcome.ok) {
-        this.#cluster.fail({
+        return this.#cluster.fail({
           kind: 'contract',
           ruleId: 'rejected',
           rule: 'commit, read and readAt resolve; they never reject (contract, StoreLike)',
-          evidence: `${call}, was rejected with ${outcome.error}${outcome.where}`,
+          evidence: `${describeCall(call)} was rejected with ${outcome.error}${outcome.where}`,
         });
       }
-      this.#cluster.after(0, () => {
-        this.#pending.delete(call);
+      end();
+      this.#defer(0, () => {
         this.answeredCount++;
-        onDone(outcome.value);
+        then?.(outcome.value);
       });
+    });
+  }
+
+  #defer(ms: number, step: () => void): void {
+    this.#deferredCount++;
+    this.#cluster.after(ms, () => {
+      this.#deferredCount--;
+      step();
     });
   }
 
@@ -137,29 +177,38 @@ export class StoreWorkload {
 
   /** Fails the run unless all pending calls are answered within `withinMs`. */
   expectAnswers(withinMs: number, reason: string): void {
-    if (this.#cluster.runUntil(() => this.#pending.size === 0, withinMs)) return;
-    const [[call, sinceMs] = ['', 0]] = this.#pending;
-    this.#cluster.fail({
-      kind: 'liveness',
-      ruleId: 'needless-wait',
-      rule: 'A call waits as long as it must, and no longer (handout, The contract)',
-      evidence: `${call}, made at ${formatSeconds(sinceMs)}, was not answered by ${formatSeconds(this.#cluster.nowMs)}: ${reason}`,
-      lookAt: 'for which reading of which clock does this call wait?',
-    });
+    const isIdle = () => this.#calls.pendingCount + this.#deferredCount === 0;
+    if (!this.#cluster.runUntil(isIdle, withinMs)) this.#calls.failOldest(reason);
   }
 
-  /** Starts `count` concurrent commits, which must finish in about one uncertainty interval. */
-  expectQuickCommits(node: NodeId, count: number): void {
-    const { earliestMs, latestMs } = this.now(node);
-    const widthMs = latestMs - earliestMs;
+  /** Waits for all pending calls. Most have a shorter limit of their own. */
+  settle(): void {
+    this.expectAnswers(RECOVERY_MS, 'every timestamp is long past');
+  }
+
+  /** Starts `count` concurrent commits, and waits for them. */
+  commitAtOnce(node: NodeId, count: number): void {
     // Commits to two keys of one node share a clock, but must still get distinct timestamps.
-    const keys = [keyOn(node), `${keyOn(node)}b`];
-    for (let i = 0; i < count; i++) this.commit(node, keys[i % 2] as string);
-    const others = count === 1 ? '' : `, and 1 ms more for each of ${count} commits at once`;
-    this.expectAnswers(
-      widthMs + SLACK_MS + count - 1,
-      `the interval of the clock is ${widthMs.toFixed(1)} ms wide; ${SLACK_MS} ms more are allowed${others}`,
-    );
+    for (let i = 0; i < count; i++)
+      this.commit(node, i % 2 === 0 ? keyOn(node) : `${keyOn(node)}b`);
+    this.settle();
+  }
+
+  /** Reads a key at each of these timestamps, and just before each. */
+  readAround(node: NodeId, key: string, timestamps: readonly number[]): void {
+    for (const at of timestamps) for (const ms of [0, 0.001]) this.readAt(node, key, at - ms);
+    this.settle();
+  }
+
+  /** After all faults, the calls end, and each node commits and reads as ever. */
+  expectRecovery(): void {
+    this.expectAnswers(RECOVERY_MS, 'nobody is silent any more');
+    for (const node of this.#cluster.nodes) {
+      this.read(node, keyOn(node));
+      this.commit(node, keyOn(node), () => this.read(node, keyOn(node)));
+      this.readAround(node, keyOn(node), this.timestamps.slice(-5));
+    }
+    this.#cluster.sometimes('a commit was answered', this.timestamps.length > 0);
   }
 }
 

@@ -17,6 +17,7 @@ interface ClockMethods {
   remember(): void;
   sort(events: readonly StampedEvent<unknown>[]): void;
   compare(events: readonly StampedEvent<unknown>[]): void;
+  skip(count: number): void;
   burst(count: number): void;
 }
 
@@ -36,12 +37,15 @@ export interface Outputs {
   remembered: Pick<StampedEvent<unknown>, 'id' | 'stamp'>;
   sorted: readonly string[];
   compared: { ids: string[]; relations: CausalRelation[][] };
+  /** The sign of the comparison of each event with each. */
+  ordered: { ids: string[]; signs: number[][] };
   burst: { count: number; stamp: HlcTimestamp; wallMs: number };
   notAscending: { first: HlcTimestamp; second: HlcTimestamp };
   wants: null;
   enters: null;
   leaves: null;
   broadcasts: string;
+  notDelivered: string;
   delivers: { text: string; from: NodeId };
   begins: Interval & { id: string; key: string; value: string };
   commits: { id: string; at: number };

@@ -19,11 +19,20 @@ export function formatStamp(stamp: unknown): string {
   return formatVector(stamp as Record<string, number>);
 }
 
-/** `{v1 2, v2 1}`. */
-export const formatVector = (vector: Readonly<Record<string, number>>): string =>
-  `{${Object.entries(vector)
-    .map(([node, count]) => `${node} ${count}`)
-    .join(', ')}}`;
+/** So many entries of a vector fit into a line. */
+const ENTRIES_MAX = 5;
+
+/** `{v1 2, v2 1}`. Of a long vector it shows only the entries of `focus`, by default the first ones. */
+export function formatVector(
+  vector: Readonly<Record<string, number>>,
+  focus: readonly string[] = Object.keys(vector),
+): string {
+  const nodes = Object.keys(vector);
+  const isLong = nodes.length > ENTRIES_MAX;
+  const shown = isLong ? [...new Set(focus)].slice(0, ENTRIES_MAX - 1) : nodes;
+  const entries = shown.map((node) => `${node} ${vector[node] ?? 0}`);
+  return `{${[...entries, ...(isLong ? ['…'] : [])].join(', ')}}`;
+}
 
 /** Formats milliseconds since 1970 as `00:00:01.204`. */
 export function timeOfDay(ms: number): string {
@@ -39,12 +48,14 @@ export const outputFormatters: OutputFormattersOf<ClocksContract> = {
   remembered: (value) => `still has ${formatStamp(value?.stamp)}`,
   sorted: () => 'has sorted all events',
   compared: () => 'has compared all events',
+  ordered: () => 'has compared all events',
   burst: (value) => `had many events, the last ${formatStamp(value?.stamp)}`,
   notAscending: () => 'had an event with a stamp that is not above the one before',
   wants: () => 'asks for the mutex',
   enters: () => 'enters',
   leaves: () => 'leaves',
   broadcasts: (value) => `broadcasts "${value}"`,
+  notDelivered: (value) => `has returned from the broadcast of "${value}"`,
   delivers(value) {
     const { text, from } = value ?? {};
     return `delivers "${text}" from ${from}`;

@@ -9,6 +9,8 @@ import {
   type StepOf,
 } from 'faultlab';
 import type { ClockEvent } from '../checks/invariants/clock-events.ts';
+import { FREE_MUTEX_MS, MUTEX_AFTER_FAULTS_MS, RECOVERY_MS } from '../checks/limits.ts';
+import { mutexWorkload } from '../checks/mutex-workload.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
@@ -17,11 +19,11 @@ import {
   drawNetwork,
   eventActions,
   eventsOf,
-  mutexWorkload,
   pauseFor,
   restoreLink,
   send,
   slowLink,
+  sortEverywhere,
   tick,
   tickAll,
 } from '../checks/workload.ts';
@@ -67,7 +69,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
   {
     id: 'A2',
     title: 'no late or repeated message, and no wall clock, reverses cause and effect',
-    points: 4,
+    points: 3,
     nodes: { l: 4 },
     seeds: RANDOM,
     lookAt: 'which clock is read here, and can it go back?',
@@ -81,7 +83,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
   {
     id: 'A3',
     title: 'every node puts all events of all nodes in the same order',
-    points: 4,
+    points: 3,
     nodes: { l: 4 },
     seeds: RANDOM,
     lookAt: 'what decides between two events with the same time?',
@@ -95,15 +97,13 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       const events = eventsOf(cluster) as ClockEvent<{ time: number }>[];
       const times = new Set(events.map(({ stamp }) => stamp.time));
       cluster.sometimes('two events had the same time', times.size < events.length);
-      for (const node of cluster.nodes) {
-        cluster.invoke(node, 'sort', cluster.draw.shuffle(events));
-      }
+      sortEverywhere(cluster, events);
     },
   },
   {
     id: 'A4',
     title: 'nodes take turns, one at a time, with three messages per turn to each other node',
-    points: 4,
+    points: 3,
     nodes: { m: 4 },
     seeds: SCRIPTED,
     lookAt: 'what must a node have heard, from whom, before it enters?',
@@ -112,19 +112,12 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       // After many turns, a node's clock is far ahead of those of nodes that only replied.
       const { m1 } = cluster.ids;
       for (const node of [m1, m1, m1, m1, ...cluster.nodes]) {
-        mutex.contend([node], { withinMs: 1000 });
+        mutex.contend([node], { withinMs: FREE_MUTEX_MS });
       }
       for (let round = 0; round < 4; round++) {
-        mutex.contend(cluster.nodes, { withinMs: 1000 });
+        mutex.contend(cluster.nodes, { withinMs: FREE_MUTEX_MS });
       }
-      const others = cluster.nodes.length - 1;
-      const perTurn = cluster.count('requests', 'link') / mutex.totalTurns / others;
-      cluster.expect(perTurn <= 4, {
-        ruleId: 'too-many-messages',
-        rule: 'A turn costs at most four messages to each other node, on average (handout, The contract)',
-        evidence: `${cluster.count('requests', 'link')} messages were sent for ${mutex.totalTurns} turns of ${cluster.nodes.length} nodes: ${perTurn.toFixed(1)} per turn to each other node`,
-        lookAt: 'which of these messages does anybody wait for?',
-      });
+      const perTurn = mutex.expectFewMessages();
       cluster.reportMetric(`${perTurn.toFixed(1)} messages per turn to each other node`);
     },
   },
@@ -132,17 +125,13 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     id: 'A5',
     title:
       'a node that knows of an earlier request is granted its own after it, whatever the wall clocks say',
-    points: 4,
+    points: 3,
     nodes: { m: 3 },
     seeds: SCRIPTED,
     lookAt: 'how does a node that gets two requests know which was made first?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
-      const [first, second, third] = cluster.draw.shuffle(cluster.nodes) as [
-        NodeId,
-        NodeId,
-        NodeId,
-      ];
+      const [first = '', second = '', third = ''] = cluster.draw.shuffle(cluster.nodes);
       cluster.jumpClock(first, 60_000);
       cluster.jumpClock(second, -60_000);
       mutex.acquire(third);
@@ -154,7 +143,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       mutex.takeTurn(second, 20);
       cluster.run(60);
       mutex.release(third);
-      mutex.expectAllGranted(5000);
+      mutex.expectAllGranted(RECOVERY_MS);
       cluster.sometimes('all three have had a turn', mutex.totalTurns === 3);
     },
   },
@@ -178,7 +167,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
             mutex.takeTurn(first, 400);
             cluster.run(cluster.draw.int(0, 40));
             mutex.takeTurn(other, 400);
-            mutex.expectAllGranted(5000);
+            mutex.expectAllGranted(RECOVERY_MS);
           }
           restoreLink(cluster, from, to);
         }
@@ -197,7 +186,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       cluster.network({ minMs: 5, typicalMs: 5, tailChance: 0 });
       const mutex = mutexWorkload(cluster);
       for (let round = 0; round < 6; round++) {
-        mutex.contend(cluster.nodes, { withinMs: 1000 });
+        mutex.contend(cluster.nodes, { withinMs: FREE_MUTEX_MS });
         cluster.run(cluster.draw.int(1, 30));
       }
     },
@@ -211,7 +200,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     lookAt: 'what may a node conclude when another one says nothing?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
-      const [silent, ...others] = cluster.draw.shuffle(cluster.nodes) as [NodeId, ...NodeId[]];
+      const [silent = '', ...others] = cluster.draw.shuffle(cluster.nodes);
       mutex.takeTurn(silent, 100);
       cluster.runUntil(() => mutex.holder === silent, 1000);
       mutex.contendDuringPause(silent, others, 8000);
@@ -224,7 +213,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     id: 'A9',
     title:
       'through loss, copies, delays and pauses all nodes take turns, one at a time, in the order of requests',
-    points: 3,
+    points: 2,
     nodes: { m: 4 },
     seeds: RANDOM,
     lookAt: 'which requests may exist that this node has not heard of yet?',
@@ -245,6 +234,6 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
 function repairAndDrain(cluster: ClocksCluster): void {
   cluster.network({ dropChance: 0, duplicateChance: 0, tailChance: 0 });
   for (const node of cluster.nodes) cluster.resume(node);
-  mutexWorkload(cluster).expectAllGranted(12_000);
-  mutexWorkload(cluster).contend(cluster.nodes, { withinMs: 5000 });
+  mutexWorkload(cluster).expectAllGranted(MUTEX_AFTER_FAULTS_MS);
+  mutexWorkload(cluster).contend(cluster.nodes, { withinMs: RECOVERY_MS });
 }

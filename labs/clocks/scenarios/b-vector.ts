@@ -1,52 +1,31 @@
 /** Part B: vector clocks and causal broadcast. */
 
-import {
-  type Actions,
-  type NodeId,
-  planned,
-  randomName,
-  type Scenario,
-  type StepOf,
-} from 'faultlab';
+import { type Actions, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
+import { broadcastWorkload } from '../checks/broadcast-workload.ts';
+import { BROADCAST_AFTER_FAULTS_MS, DELIVERY_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
-  broadcastWorkload,
+  compareAll,
   drainMessages,
   drawEvents,
   drawNetwork,
   eventActions,
   eventsOf,
   pauseFor,
+  randomTexts,
+  reportStampsAgain,
   restoreLink,
   send,
   slowLink,
   tick,
   tickAll,
 } from '../checks/workload.ts';
-import type { CausalRelation, StampedEvent } from '../contract.ts';
-
-/** Random strings, so that a submission can neither predict them nor infer their order. */
-const randomTexts = (cluster: ClocksCluster, count: number) =>
-  Array.from({ length: count }, (_, i) => randomName(cluster, `text ${i}.`));
-
-/** Has one node compare all pairs of events. The invariant checks each answer. */
-function compareAll(cluster: ClocksCluster, events: readonly StampedEvent<unknown>[]): void {
-  cluster.invoke(cluster.nodes[0] as NodeId, 'compare', events);
-}
-
-/** Every node reports its stamps once more, and the invariant checks that none has changed. */
-function reportStampsAgain(cluster: ClocksCluster): void {
-  for (const node of cluster.nodes) cluster.invoke(node, 'remember');
-}
+import type { CausalRelation } from '../contract.ts';
 
 /** Draws three roles, and slows the link from asker to observer so that answers arrive first. */
 function delayQuestions(cluster: ClocksCluster) {
-  const [asker, responder, observer] = cluster.draw.shuffle(cluster.nodes) as [
-    NodeId,
-    NodeId,
-    NodeId,
-  ];
+  const [asker = '', responder = '', observer = ''] = cluster.draw.shuffle(cluster.nodes);
   slowLink(cluster, asker, observer, 900);
   return { asker, responder, observer };
 }
@@ -96,7 +75,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
   {
     id: 'B2',
     title: 'through loss, copies and overtaking every pair of events is classified correctly',
-    points: 4,
+    points: 3,
     nodes: { v: 4 },
     seeds: RANDOM,
     lookAt: 'which events of which nodes does a stamp know of?',
@@ -117,7 +96,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
   {
     id: 'B3',
     title: 'every node gets each message once, even a silent node when it is back',
-    points: 3,
+    points: 2,
     nodes: { b: 4 },
     seeds: SCRIPTED,
     lookAt: 'what happens to a message that arrives and does not fit yet?',
@@ -131,13 +110,14 @@ export const vector: readonly Scenario<ClocksContract>[] = [
         cluster.run(60);
       }
       cluster.network({ dropChance: 0 });
-      broadcasts.expectAllDelivered(5000);
+      broadcasts.expectAllDelivered(RECOVERY_MS);
+      broadcasts.expectAllAreHeard();
     },
   },
   {
     id: 'B4',
     title: 'nobody sees an answer before the question',
-    points: 4,
+    points: 3,
     nodes: { b: 4 },
     seeds: SCRIPTED,
     lookAt: 'what had the sender seen, and how does this node know?',
@@ -145,19 +125,19 @@ export const vector: readonly Scenario<ClocksContract>[] = [
       const broadcasts = broadcastWorkload(cluster);
       const { asker, responder } = delayQuestions(cluster);
       // The words do not reveal which of them is the answer.
-      const [question, answer, thanks] = randomTexts(cluster, 3) as [string, string, string];
+      const [question = '', answer = '', thanks = ''] = randomTexts(cluster, 3);
       broadcasts.answerOnDelivery(responder, question, answer);
       broadcasts.answerOnDelivery(asker, answer, thanks);
       cluster.note(`${asker} asks "${question}", ${responder} answers "${answer}"`);
       broadcasts.broadcast(asker, question);
-      broadcasts.expectAllDelivered(5000);
+      broadcasts.expectAllDelivered(RECOVERY_MS);
       cluster.sometimes('the answer was broadcast', broadcasts.hasDelivered(responder, thanks));
     },
   },
   {
     id: 'B5',
     title: 'a message does not wait for a late one on which it does not depend',
-    points: 4,
+    points: 3,
     nodes: { b: 4 },
     seeds: SCRIPTED,
     lookAt: 'for which messages does this one wait, and had its sender delivered them?',
@@ -182,7 +162,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
       });
       cluster.note(`each node answers the one before: ${words.join(', ')}`);
       broadcasts.broadcast(chain[0] as NodeId, words[0] as string);
-      broadcasts.expectAllDelivered(5000);
+      broadcasts.expectAllDelivered(RECOVERY_MS);
       cluster.sometimes(
         'the chain is complete',
         broadcasts.hasDelivered(last, words.at(-1) as string),
@@ -192,7 +172,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
   {
     id: 'B7',
     title: 'with many messages on a bad network, causes come first and everything arrives',
-    points: 3,
+    points: 2,
     nodes: { b: 4 },
     seeds: RANDOM,
     lookAt: 'what had the sender seen, and how does this node know?',
@@ -208,10 +188,8 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     run(cluster) {
       cluster.network({ dropChance: 0, tailChance: 0 });
       for (const node of cluster.nodes) cluster.resume(node);
-      broadcastWorkload(cluster).expectAllDelivered(8000);
-      for (const node of cluster.nodes)
-        broadcastWorkload(cluster).broadcast(node, `${node} is well`);
-      broadcastWorkload(cluster).expectAllDelivered(5000);
+      broadcastWorkload(cluster).expectAllDelivered(BROADCAST_AFTER_FAULTS_MS);
+      broadcastWorkload(cluster).expectAllAreHeard();
     },
   },
   {
@@ -224,10 +202,10 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       const { asker, responder, observer } = delayQuestions(cluster);
-      const [question, answer] = randomTexts(cluster, 2) as [string, string];
+      const [question = '', answer = ''] = randomTexts(cluster, 2);
       cluster.invoke(responder, 'answerAtOnce', question, answer);
       broadcasts.broadcast(asker, question);
-      broadcasts.expectAllDelivered(5000);
+      broadcasts.expectAllDelivered(RECOVERY_MS);
       cluster.sometimes('the answer was broadcast', broadcasts.hasDelivered(observer, answer));
     },
   },
@@ -247,22 +225,17 @@ function reportConcurrentShare(
 
 function runIndependentMessages(cluster: ClocksCluster): void {
   const broadcasts = broadcastWorkload(cluster);
-  const [n1, n2, n3, n4] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId, NodeId, NodeId];
+  const [n1 = '', n2 = '', n3 = '', n4 = ''] = cluster.draw.shuffle(cluster.nodes);
   for (const to of [n2, n3]) slowLink(cluster, n1, to, 2500);
   slowLink(cluster, n4, n3, 2500);
-  const [late, unrelated, answer, other] = randomTexts(cluster, 4) as [
-    string,
-    string,
-    string,
-    string,
-  ];
+  const [late = '', unrelated = '', answer = '', other = ''] = randomTexts(cluster, 4);
   broadcasts.broadcast(n1, late);
   cluster.run(50);
   broadcasts.broadcast(n2, unrelated);
   broadcasts.expectDeliveredWithin(
     unrelated,
     cluster.nodes,
-    200,
+    DELIVERY_MS,
     `its sender, ${n2}, had not heard of "${late}"`,
   );
   // n4 has the late message, and answers. The answer reaches n2, which must hold it back.
@@ -270,6 +243,6 @@ function runIndependentMessages(cluster: ClocksCluster): void {
   cluster.run(50);
   broadcasts.broadcast(n2, other);
   const reason = `its sender, ${n2}, had received "${answer}" from ${n4}, but not delivered it`;
-  broadcasts.expectDeliveredWithin(other, cluster.nodes, 200, reason);
-  broadcasts.expectAllDelivered(8000);
+  broadcasts.expectDeliveredWithin(other, cluster.nodes, DELIVERY_MS, reason);
+  broadcasts.expectAllDelivered(BROADCAST_AFTER_FAULTS_MS);
 }

@@ -3,8 +3,8 @@
  */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { MAX_OFFSET_MS } from '../checks/invariants/hlc.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { MAX_OFFSET_MS } from '../checks/limits.ts';
+import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
   drainMessages,
@@ -17,6 +17,8 @@ import {
   tickAll,
 } from '../checks/workload.ts';
 import { LOGICAL_MAX } from '../contract.ts';
+import { hlcSwarm } from './h-swarm.ts';
+import { allArrivals } from './histories.ts';
 
 /** Counts the messages that were refused. */
 function refusals(cluster: ClocksCluster): { count: number } {
@@ -55,7 +57,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
   {
     id: 'C2',
     title: 'stamps do not go back when a wall clock is set back',
-    points: 4,
+    points: 3,
     nodes: { h: 3 },
     seeds: SCRIPTED,
     lookAt: 'what is the next stamp when the wall clock has gone back?',
@@ -76,7 +78,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
   {
     id: 'C3',
     title: 'the logical part is as small as it can be, and 0 again when time has moved on',
-    points: 4,
+    points: 3,
     nodes: { h: 3 },
     seeds: SCRIPTED,
     lookAt: 'whose logical part goes on, and when does it restart at 0?',
@@ -104,7 +106,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
   {
     id: 'C4',
     title: 'after the highest logical part comes the next millisecond, here and over messages',
-    points: 4,
+    points: 3,
     nodes: { h: 2 },
     seeds: { test: 2, grade: 5 },
     lookAt: 'what comes after the highest logical part?',
@@ -126,7 +128,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
   {
     id: 'C5',
     title: 'a clock that is far ahead moves no other; one within the offset is accepted',
-    points: 4,
+    points: 3,
     nodes: { h: 3 },
     seeds: SCRIPTED,
     lookAt: 'what would one node with a broken clock do to all others?',
@@ -159,7 +161,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
   {
     id: 'C6',
     title: 'with clocks that drift and jump, and a bad network, all claims of this part hold',
-    points: 4,
+    points: 3,
     nodes: { h: 4 },
     seeds: RANDOM,
     lookAt: 'what must a stamp be above, and what must it not be above?',
@@ -183,5 +185,19 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
       drainMessages(cluster);
       tickAll(cluster);
     },
+  },
+  {
+    id: 'C7',
+    title: 'an arrival is right in every order of the last stamp, the message and the wall clock',
+    points: 3,
+    lookAt: 'which of the three is the highest here, and which are equal?',
+    ...allArrivals,
+  },
+  {
+    id: 'C8',
+    title: 'stamps and their comparison are right under any mix of faults',
+    points: 2,
+    seeds: SWARM,
+    ...hlcSwarm,
   },
 ];

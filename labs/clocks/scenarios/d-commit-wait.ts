@@ -8,8 +8,9 @@ import {
   type Scenario,
   type StepOf,
 } from 'faultlab';
+import { SLACK_MS } from '../checks/limits.ts';
 import { COMMIT_WAIT, RANDOM } from '../checks/seeds.ts';
-import { keyOn, SLACK_MS, storeWorkload } from '../checks/store-workload.ts';
+import { keyOn, RATES, storeWorkload } from '../checks/store-workload.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { pauseFor } from '../checks/workload.ts';
 
@@ -25,9 +26,7 @@ const actions = {
     storeWorkload(cluster).commitSequentially(length, { reads: true }),
   read: (cluster, { node }: { node: NodeId }) => storeWorkload(cluster).read(node, keyOn(node)),
   snapshot(cluster, { ms }: { ms: number }) {
-    const { latestMs } = (storeWorkload(cluster).now(cluster.ids.t1) ?? {}) as {
-      latestMs?: number;
-    };
+    const latestMs = storeWorkload(cluster).now(cluster.ids.t1)?.latestMs;
     if (latestMs === undefined) return;
     for (const node of cluster.nodes)
       storeWorkload(cluster).readAt(node, keyOn(node), Math.round(latestMs) + ms);
@@ -58,7 +57,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
   {
     id: 'D2',
     title: 'a commit waits no longer than its clock is uncertain, and not for other commits',
-    points: 4,
+    points: 3,
     nodes: { t: 3 },
     seeds: COMMIT_WAIT,
     lookAt: 'until which reading of which clock does a commit wait?',
@@ -67,8 +66,8 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
       for (const uncertaintyMs of [1, 7, 50]) {
         store.spreadClocks(uncertaintyMs);
         for (const node of cluster.nodes) {
-          store.expectQuickCommits(node, 1);
-          store.expectQuickCommits(node, 20);
+          store.commitAtOnce(node, 1);
+          store.commitAtOnce(node, 20);
           cluster.run(cluster.draw.int(0, 30));
         }
       }
@@ -77,13 +76,13 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
   {
     id: 'D3',
     title: 'nobody sees a commit before its timestamp is past, and nobody waits to read',
-    points: 4,
+    points: 3,
     nodes: { t: 2 },
     seeds: COMMIT_WAIT,
     lookAt: 'when may a version first be seen, and when must it be?',
     run(cluster) {
       const store = storeWorkload(cluster);
-      const [writer, other] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId];
+      const [writer = '', other = ''] = cluster.draw.shuffle(cluster.nodes);
       store.synchronise(writer, 40, 40);
       store.synchronise(other, -40, 40);
       for (let round = 0; round < 4; round++) {
@@ -99,7 +98,10 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
         }
         store.expectAnswers(2 * 40 + SLACK_MS + 1, 'the last commit was made before that');
       }
-      expectImmediateRead(cluster, writer);
+      store.commit(writer, 'x');
+      cluster.run(2);
+      store.read(writer, 'x');
+      store.settle();
       // The clock is set back as far as allowed. A version that was visible must stay visible.
       store.commit(writer, 'x');
       store.expectAnswers(2 * 40 + SLACK_MS, 'no other call is open');
@@ -111,7 +113,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
   {
     id: 'D4',
     title: 'a snapshot at t is what was committed up to t, on all nodes, and stays so',
-    points: 4,
+    points: 3,
     nodes: { t: 2 },
     seeds: COMMIT_WAIT,
     lookAt: 'which commits may still get a timestamp up to t?',
@@ -127,39 +129,42 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     lookAt: 'when does a commit ask its clock how wrong it is?',
     run(cluster) {
       const store = storeWorkload(cluster);
-      const rates = cluster.draw.shuffle([1.00019, 0.99981, 1]);
+      const rates = cluster.draw.shuffle([RATES.fast, RATES.slow, RATES.exact]);
       cluster.nodes.forEach((node, i) => {
         store.synchronise(node, 0, 1);
         store.drift(node, rates[i] ?? 1);
       });
-      store.expectQuickCommits(cluster.ids.t1, 1);
+      store.commitAtOnce(cluster.ids.t1, 1);
       cluster.run(90_000); // the clocks are off by up to 17 ms then, and say so
       store.commitSequentially(12);
       store.expectAnswers(12 * (2 * 19 + SLACK_MS + 1), 'twelve commits in a row');
-      for (const node of cluster.nodes) store.expectQuickCommits(node, 1);
+      for (const node of cluster.nodes) store.commitAtOnce(node, 1);
       for (const node of cluster.nodes) store.synchronise(node, 0, 1);
-      for (const node of cluster.nodes) store.expectQuickCommits(node, 1);
+      for (const node of cluster.nodes) store.commitAtOnce(node, 1);
     },
   },
   {
     id: 'D6',
     title:
       'under load, with clocks that drift and are set, and with pauses, all claims of this part hold',
-    points: 3,
+    points: 1,
     nodes: { t: 3 },
     seeds: RANDOM,
     lookAt: 'how far apart may two correct clocks be?',
     ...planned(actions, (draw, ids) => [
       ...Object.values<NodeId>(ids).map((node): PlanStep => {
-        return { atMs: 0, do: 'drift', node, rate: draw.pick([1, 0.99981, 1.00019]) };
+        return {
+          atMs: 0,
+          do: 'drift',
+          node,
+          rate: draw.pick([RATES.exact, RATES.slow, RATES.fast]),
+        };
       }),
       ...Array.from({ length: 45 }, () => drawStep(draw, Object.values(ids))),
     ]),
     run(cluster) {
       for (const node of cluster.nodes) cluster.resume(node);
-      storeWorkload(cluster).expectAnswers(5000, 'nobody is silent any more');
-      for (const node of cluster.nodes) storeWorkload(cluster).read(node, keyOn(node));
-      storeWorkload(cluster).expectAnswers(SLACK_MS, 'reads do not wait');
+      storeWorkload(cluster).expectRecovery();
     },
   },
 ];
@@ -181,22 +186,6 @@ function drawStep(draw: Draw, nodes: readonly NodeId[]): PlanStep {
   ]);
 }
 
-function expectImmediateRead(cluster: ClocksCluster, node: NodeId): void {
-  const store = storeWorkload(cluster);
-  store.commit(node, 'x');
-  cluster.run(2);
-  const before = store.answeredCount;
-  store.read(node, 'x');
-  cluster.runUntil(() => store.answeredCount > before, SLACK_MS);
-  cluster.expect(store.answeredCount > before, {
-    ruleId: 'read-waits',
-    rule: 'read resolves at once, even while commits wait (contract, StoreLike.read)',
-    evidence: `a read of x on ${node} was not answered within ${SLACK_MS} ms, while a commit of x was waiting`,
-    lookAt: 'which version can be returned without waiting?',
-  });
-  store.expectAnswers(2 * 40 + SLACK_MS, 'the commit was made before that');
-}
-
 function runSnapshotReads(cluster: ClocksCluster): void {
   const store = storeWorkload(cluster);
   store.spreadClocks(30);
@@ -208,7 +197,7 @@ function runSnapshotReads(cluster: ClocksCluster): void {
     for (const node of cluster.nodes) store.commit(node, keyOn(node), (at) => stamps.push(at));
     cluster.run(cluster.draw.int(0, 8));
     // Snapshots are requested while these commits wait. Only some of them include the commits.
-    const { earliestMs, latestMs } = store.now(cluster.ids.t1);
+    const { earliestMs = 0, latestMs = 0 } = store.now(cluster.ids.t1) ?? {};
     for (const at of [earliestMs - 20, latestMs - 10, latestMs, latestMs + 15]) readAllAt(at);
     cluster.run(cluster.draw.int(0, 8));
     // These commits begin after the snapshot requests, and possibly before their answers.

@@ -21,6 +21,18 @@ export interface LinkRpcs {
 const TIMEOUT_MS = 150;
 const TIMEOUT_MS_MAX = 1000;
 
+/** Refuses what JSON would turn into `{}` or `null` without a word. */
+function plainOnly(field: string, value: unknown): unknown {
+  const isLost =
+    typeof value === 'number'
+      ? !Number.isFinite(value)
+      : value instanceof Map || value instanceof Set;
+  if (!isLost) return value;
+  throw new TypeError(
+    `send: ${field || 'the message'} is ${String(value)}; a link carries finite numbers, strings, booleans, null, arrays and plain objects`,
+  );
+}
+
 export class ReliableLink<Message> implements Link<Message> {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
@@ -48,7 +60,7 @@ export class ReliableLink<Message> implements Link<Message> {
     const number = (this.#sent.get(to) ?? 0) + 1;
     this.#sent.set(to, number);
     // A copy: the sender may change its object before this is sent once more.
-    void this.#repeat(to, { number, message: JSON.parse(JSON.stringify(message)) });
+    void this.#repeat(to, { number, message: JSON.parse(JSON.stringify(message, plainOnly)) });
   }
 
   async #repeat(to: NodeId, envelope: Envelope): Promise<void> {

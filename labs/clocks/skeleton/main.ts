@@ -32,6 +32,15 @@ interface Clock<Stamp> {
   receive(sent: Stamp): Stamp | 'refused';
 }
 
+/** Compares every event with a copy of every event. */
+function compareAll<Stamp, Result>(
+  events: StampedEvent<Stamp>[],
+  compare: (a: Stamp, b: Stamp) => Result,
+): Result[][] {
+  const copies = events.map(({ stamp }) => ({ ...stamp }));
+  return events.map(({ stamp }) => copies.map((copy) => compare(stamp, copy)));
+}
+
 /** A node on which events happen, each with a stamp. The network may lose, copy and reorder. */
 class ClockProgram<Stamp> {
   protected readonly node: Node;
@@ -59,6 +68,11 @@ class ClockProgram<Stamp> {
     this.node.call(to, 'message', { stamp }).catch(() => {}); // lost: nobody minds
   }
 
+  /** Many events at once, which are not reported. */
+  skip(count: number): void {
+    for (let i = 0; i < count; i++) this.clock.tick();
+  }
+
   /** Reports all stamps once more, as they are now. */
   remember(): void {
     for (const { id, stamp } of this.#given) this.node.emit('remembered', { id, stamp });
@@ -77,6 +91,11 @@ class LamportProgram extends ClockProgram<LamportStamp> {
     super(node, new LamportClock(node.id));
   }
 
+  compare(events: StampedEvent<LamportStamp>[]): void {
+    const signs = compareAll(events, (a, b) => Math.sign(compareLamport(a, b)));
+    this.node.emit('ordered', { ids: events.map(({ id }) => id), signs });
+  }
+
   sort(events: StampedEvent<LamportStamp>[]): void {
     const sorted = [...events].sort((a, b) => compareLamport(a.stamp, b.stamp));
     this.node.emit(
@@ -91,9 +110,8 @@ class VectorProgram extends ClockProgram<VectorStamp> {
     super(node, new VectorClock(node.id));
   }
 
-  /** Every event with every event. */
   compare(events: StampedEvent<VectorStamp>[]): void {
-    const relations = events.map((a) => events.map((b) => compareVectors(a.stamp, b.stamp)));
+    const relations = compareAll(events, (a, b) => compareVectors(a, b));
     this.node.emit('compared', { ids: events.map(({ id }) => id), relations });
   }
 }
@@ -101,6 +119,11 @@ class VectorProgram extends ClockProgram<VectorStamp> {
 class HlcProgram extends ClockProgram<HlcTimestamp> {
   constructor(node: Node) {
     super(node, new Hlc({ physicalMs: () => Date.now(), maxOffsetMs: MAX_OFFSET_MS }));
+  }
+
+  compare(events: StampedEvent<HlcTimestamp>[]): void {
+    const signs = compareAll(events, (a, b) => Math.sign(compareHlc(a, b)));
+    this.node.emit('ordered', { ids: events.map(({ id }) => id), signs });
   }
 
   /** Many events at once; only the last is reported, or the first stamp that does not ascend. */
@@ -144,11 +167,13 @@ class BroadcastProgram {
   readonly #node: Node;
   readonly #broadcast: CausalBroadcast;
   readonly #answers = new Map<string, string>();
+  #ownDeliveries = 0;
 
   constructor(node: Node) {
     this.#node = node;
     const deliver = (text: string, from: NodeId) => {
       node.emit('delivers', { text, from });
+      if (from === node.id) this.#ownDeliveries++;
       const answer = this.#answers.get(text);
       if (answer !== undefined) this.broadcast(answer);
     };
@@ -162,7 +187,9 @@ class BroadcastProgram {
 
   broadcast(text: string): void {
     this.#node.emit('broadcasts', text);
+    const before = this.#ownDeliveries;
     this.#broadcast.broadcast(text);
+    if (this.#ownDeliveries === before) this.#node.emit('notDelivered', text);
   }
 }
 

@@ -3,46 +3,17 @@
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import { messagesCarrying } from '../../feedback/link-messages.ts';
-import type { ClocksContract } from '../types.ts';
-
-interface Broadcast {
-  readonly text: string;
-  readonly from: NodeId;
-  readonly atMs: number;
-  /** The messages that the sender had delivered before it broadcast this one. */
-  readonly dependencies: readonly Broadcast[];
-}
+import { type Broadcast, broadcastLog } from '../broadcast-log.ts';
+import type { ClocksContract, Outputs } from '../types.ts';
 
 export function broadcastRules(): Invariant<ClocksContract> {
-  const sent = new Map<string, Broadcast>();
-  const delivered = new Map<NodeId, Set<Broadcast>>();
   const lastArrivalMs = new Map<NodeId, number>();
-  const deliveredBy = (node: NodeId) => {
-    const messages = delivered.get(node) ?? new Set();
-    delivered.set(node, messages);
-    return messages;
-  };
 
-  const deliver = (node: NodeId, text: string, from: NodeId, context: InvariantContext) => {
-    const message = sent.get(text);
-    if (message === undefined || message.from !== from) {
-      context.fail({
-        kind: 'safety',
-        ruleId: 'delivered-unsent',
-        rule: 'What is delivered was broadcast, by the node that is named (contract, CausalBroadcastLike)',
-        evidence: `${node} delivers ${JSON.stringify(text)} from ${from} at ${formatSeconds(context.nowMs)}; ${message === undefined ? 'nobody broadcast it' : `it was ${message.from} that broadcast it`}`,
-      });
-    }
-    if (deliveredBy(node).has(message)) {
-      context.fail({
-        kind: 'safety',
-        ruleId: 'delivered-twice',
-        rule: 'A message is delivered once at each node (contract, CausalBroadcastLike)',
-        evidence: `${node} delivers "${text}" from ${from} again at ${formatSeconds(context.nowMs)}`,
-        lookAt: 'how does a node know that a message is done with?',
-      });
-    }
-    const missing = message.dependencies.find((earlier) => !deliveredBy(node).has(earlier));
+  const deliver = (node: NodeId, delivery: Outputs['delivers'], context: InvariantContext) => {
+    const log = broadcastLog(context);
+    const message = identify(node, delivery, context);
+    const { text, from } = message;
+    const missing = log.missingDependency(node, message);
     if (missing !== undefined) {
       context.fail({
         kind: 'safety',
@@ -54,7 +25,7 @@ export function broadcastRules(): Invariant<ClocksContract> {
         picture: messagesCarrying(context, node, text),
       });
     }
-    deliveredBy(node).add(message);
+    log.deliveredBy(node).add(message);
   };
 
   return {
@@ -63,19 +34,48 @@ export function broadcastRules(): Invariant<ClocksContract> {
       if (kind === 'request') lastArrivalMs.set(to, context.nowMs);
     },
     onEmit(node, name, value, context) {
-      if (name === 'broadcasts') {
-        const text = value;
-        sent.set(text, {
-          text,
-          from: node,
-          atMs: context.nowMs,
-          dependencies: [...deliveredBy(node)],
-        });
-      }
-      if (name === 'delivers') {
-        const { text, from } = value;
-        deliver(node, text, from, context);
-      }
+      if (name === 'broadcasts') broadcastLog(context).add(value, node, context.nowMs);
+      if (name === 'delivers') deliver(node, value, context);
+      if (name === 'notDelivered') failNotDeliveredHere(node, value, context);
     },
   };
+}
+
+/** Finds the broadcast of a delivery. Equal texts of one sender are delivered in their order. */
+function identify(
+  node: NodeId,
+  { text, from }: Outputs['delivers'],
+  context: InvariantContext,
+): Broadcast {
+  const log = broadcastLog(context);
+  const [anyWithText] = log.withText(text);
+  const candidates = log.withText(text).filter((message) => message.from === from);
+  if (candidates.length === 0) {
+    context.fail({
+      kind: 'safety',
+      ruleId: 'delivered-unsent',
+      rule: 'What is delivered was broadcast, by the node that is named (contract, CausalBroadcastLike)',
+      evidence: `${node} delivers ${JSON.stringify(text)} from ${from} at ${formatSeconds(context.nowMs)}; ${anyWithText === undefined ? 'nobody broadcast it' : `it was ${anyWithText.from} that broadcast it`}`,
+    });
+  }
+  return (
+    candidates.find((message) => !log.deliveredBy(node).has(message)) ??
+    context.fail({
+      kind: 'safety',
+      ruleId: 'delivered-twice',
+      rule: 'A message is delivered once at each node (contract, CausalBroadcastLike)',
+      evidence: `${node} delivers "${text}" from ${from} again at ${formatSeconds(context.nowMs)}`,
+      lookAt: 'how does a node know that a message is done with?',
+    })
+  );
+}
+
+function failNotDeliveredHere(node: NodeId, text: string, context: InvariantContext): never {
+  return context.fail({
+    kind: 'contract',
+    ruleId: 'not-delivered-here',
+    rule: 'A broadcast is delivered here before it returns (contract, CausalBroadcastLike)',
+    evidence: `${node} broadcast "${text}" at ${formatSeconds(context.nowMs)}, and did not deliver it`,
+    lookAt: 'which node already has all that it needs to deliver this message?',
+  });
 }

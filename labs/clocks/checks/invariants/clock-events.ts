@@ -27,6 +27,13 @@ export function describeEvent({
   return `${id} (${KIND_NAMES[kind]} at ${formatSeconds(causal.atMs)})`;
 }
 
+/** The result of a comparison, by its sign. */
+export function describeSign(sign: number | undefined): string {
+  if (sign === 0) return '0';
+  if (sign === undefined || Number.isNaN(sign)) return 'no number';
+  return sign < 0 ? 'below 0' : 'above 0';
+}
+
 export class EventLog<Stamp> {
   readonly #causality: Causality;
   readonly #byId = new Map<string, ClockEvent<Stamp>>();

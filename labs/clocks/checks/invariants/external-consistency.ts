@@ -39,6 +39,11 @@ interface ReadCall {
   readonly observedBefore: Observation | undefined;
 }
 
+interface ReadResult {
+  readonly read: ReadCall;
+  readonly version: Version;
+}
+
 /** `00:00:01.204`, or `00:00:01.204375` with a fraction. */
 function formatTimestamp(at: number): string {
   const micros = Math.floor((at % 1) * 1000);
@@ -47,7 +52,8 @@ function formatTimestamp(at: number): string {
 
 export function externalConsistency(): Invariant<ClocksContract> {
   const commits = new Map<string, Commit>();
-  const byValue = new Map<string, Commit>();
+  /** The reads that have returned the value of a commit which has not resolved yet. */
+  let earlyReads: readonly ReadResult[] = [];
   const reads = new Map<string, ReadCall>();
   const snapshots: { readonly read: ReadCall; readonly version: Version | null }[] = [];
   const newestByKey = new Map<string, Observation>();
@@ -67,6 +73,7 @@ export function externalConsistency(): Invariant<ClocksContract> {
     expectUnique(commit, at, commits.values(), context);
     expectLater(commit, at, context);
     commit.at = at;
+    earlyReads = earlyReads.filter((result) => !isConfirmed(result, commits.values(), context));
     for (const { read, version } of snapshots) expectNotMissed(commit, read, version, context);
     const { key, value, node } = commit;
     observe({
@@ -81,7 +88,8 @@ export function externalConsistency(): Invariant<ClocksContract> {
 
   const onReadResult = (id: string, version: Version | null, context: InvariantContext) => {
     const read = reads.get(id) as ReadCall;
-    if (version !== null) expectWritten(read, version, byValue.get(version?.value), context);
+    if (version !== null && !isConfirmed({ read, version }, commits.values(), context))
+      earlyReads = [...earlyReads, { read, version }];
     if (read.at === undefined) expectFresh(read, version, context);
     else {
       expectNotAfterSnapshot(read, version, context);
@@ -113,7 +121,6 @@ export function externalConsistency(): Invariant<ClocksContract> {
           observedBefore: highestObserved,
         };
         commits.set(value.id, commit);
-        byValue.set(value.value, commit);
       }
       if (name === 'reads') {
         const observedBefore = newestByKey.get(value.key);
@@ -198,18 +205,23 @@ function expectNotMissed(
   });
 }
 
-function expectWritten(
-  read: ReadCall,
-  version: Version,
-  commit: Commit | undefined,
+/**
+ * Whether a commit has resolved to the version that was read. Fails unless one has, or one that is
+ * still waiting may do so. Several commits may write the same value.
+ */
+function isConfirmed(
+  { read, version }: ReadResult,
+  all: Iterable<Commit>,
   context: InvariantContext,
-): void {
-  if (commit?.key === read.key && (commit.at === undefined || commit.at === version.at)) return;
+): boolean {
+  const writers = [...all].filter(({ key, value }) => key === read.key && value === version?.value);
+  if (writers.some(({ at }) => at !== undefined && at === version.at)) return true;
+  if (writers.some(({ at }) => at === undefined) && Number.isFinite(version.at)) return false;
   const explanation =
-    commit?.key === read.key
-      ? `its commit has ${formatTimestamp(commit.at ?? 0)}`
-      : `nobody wrote that to ${read.key}`;
-  context.fail({
+    writers.length === 0
+      ? `nobody wrote that to ${read.key}`
+      : 'no commit of that value has this timestamp';
+  return context.fail({
     kind: 'safety',
     ruleId: 'read-unwritten',
     rule: 'A read returns a version that was written, with its timestamp (contract, Version)',

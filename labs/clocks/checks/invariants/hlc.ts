@@ -5,11 +5,15 @@ import { formatSeconds } from '../../../kit/format.ts';
 import { type HlcTimestamp, LOGICAL_MAX } from '../../contract.ts';
 import { timeOfDay as at } from '../../feedback/format.ts';
 import type { Causality } from '../causality.ts';
+import { MAX_OFFSET_MS } from '../limits.ts';
 import type { ClocksContract, Outputs } from '../types.ts';
-import { type ClockEvent, clockInvariant, describeEvent, EventLog } from './clock-events.ts';
-
-/** The same value as in skeleton/main.ts. */
-export const MAX_OFFSET_MS = 500;
+import {
+  type ClockEvent,
+  clockInvariant,
+  describeEvent,
+  describeSign,
+  EventLog,
+} from './clock-events.ts';
 
 type Event = ClockEvent<HlcTimestamp>;
 
@@ -52,6 +56,7 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
     },
     onEmit(node, name, value, context) {
       if (name === 'notAscending') failNotAscending(node, value, context);
+      if (name === 'ordered') expectOrder(value, events, context);
       if (name !== 'burst') return;
       const { count, stamp, wallMs } = value;
       const last = events.last(node);
@@ -103,8 +108,8 @@ function expectWallPart(
   context: InvariantContext,
 ): void {
   const highest = past.reduce((a, b) => (b.wallMs > a.wallMs ? b : a));
-  const events = past.reduce((sum, { id }) => sum + 1 + (unreportedCounts.get(id) ?? 0), 0);
-  const carriesMax = Math.floor(events / (LOGICAL_MAX + 1));
+  const earlierCount = past.reduce((sum, { id }) => sum + 1 + (unreportedCounts.get(id) ?? 0), -1);
+  const carriesMax = Math.floor(earlierCount / (LOGICAL_MAX + 1));
   const aheadMs = event.stamp.wallMs - highest.wallMs;
   if (aheadMs >= 0 && aheadMs <= carriesMax) return;
   const source = highest === event ? 'its own wall clock' : `the wall clock of ${highest.id}`;
@@ -139,6 +144,26 @@ function expectLogicalPart(
     evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; ${earlierCount} ${earlierCount === 1 ? 'event' : 'events'} with ${at(wallMs)} happened before it`,
     lookAt: 'whose logical part goes on here, and when does it restart at 0?',
   });
+}
+
+function expectOrder(
+  { ids, signs }: Outputs['ordered'],
+  events: EventLog<HlcTimestamp>,
+  context: InvariantContext,
+): void {
+  const stamps = ids.map((id) => events.get(id).stamp);
+  for (const [i, a] of stamps.entries())
+    for (const [j, b] of stamps.entries()) {
+      const [sign, expected] = [signs[i]?.[j], Math.sign(compare(a, b))];
+      if (sign === expected) continue;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'hlc-compared',
+        rule: 'Stamps are compared first by wallMs, then by logical (contract, HlcTimestamp)',
+        evidence: `compareHlc of ${formatHlc(a)} and ${formatHlc(b)} is ${describeSign(sign)}, not ${describeSign(expected)}`,
+        lookAt: 'which line of compareHlc returns for these two stamps?',
+      });
+    }
 }
 
 function failNotAscending(

@@ -4,8 +4,14 @@ import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { LamportStamp } from '../../contract.ts';
 import type { Causality } from '../causality.ts';
-import type { ClocksContract } from '../types.ts';
-import { type ClockEvent, clockInvariant, describeEvent, EventLog } from './clock-events.ts';
+import type { ClocksContract, Outputs } from '../types.ts';
+import {
+  type ClockEvent,
+  clockInvariant,
+  describeEvent,
+  describeSign,
+  EventLog,
+} from './clock-events.ts';
 
 type Event = ClockEvent<LamportStamp>;
 
@@ -27,6 +33,7 @@ export function lamportRules(causality: Causality): Invariant<ClocksContract> {
       expectAfterSending(event, context);
     },
     onEmit(node, name, value, context) {
+      if (name === 'ordered') expectStrictOrder(value, events, context);
       if (name !== 'sorted') return;
       const ids = value;
       expectCausalOrder(
@@ -61,6 +68,30 @@ function expectAfterSending({ sent, ...event }: Event, context: InvariantContext
     evidence: `${sent.node} sent a message with time ${sent.time};  its arrival, ${event.id} at ${formatSeconds(event.causal.atMs)}, has time ${event.stamp.time}`,
     lookAt: 'what does a node learn from the stamp that a message carries? (IR2)',
   });
+}
+
+/** A sort may hide a comparison that is wrong only for equal stamps, or in one direction. */
+function expectStrictOrder(
+  { ids, signs }: Outputs['ordered'],
+  events: EventLog<LamportStamp>,
+  context: InvariantContext,
+): void {
+  for (const [i, a] of ids.entries())
+    for (const [j, b] of ids.slice(0, i + 1).entries()) {
+      const [sign = Number.NaN, reverse = Number.NaN] = [signs[i]?.[j], signs[j]?.[i]];
+      if (i === j ? sign === 0 : sign * reverse < 0) continue;
+      const [first, second] = [formatEvent(events.get(a)), formatEvent(events.get(b))];
+      context.fail({
+        kind: 'safety',
+        ruleId: 'no-order',
+        rule: 'compareLamport is 0 only for the same stamp, and else puts one of the two first (contract)',
+        evidence:
+          i === j
+            ? `${first}, compared with a copy of itself, is ${describeSign(sign)}`
+            : `${first}, compared with ${second}, is ${describeSign(sign)}; the other way round it is ${describeSign(reverse)}`,
+        lookAt: 'which line of compareLamport returns for these two stamps?',
+      });
+    }
 }
 
 function expectCausalOrder(

@@ -29,7 +29,8 @@ export function vectorRules(causality: Causality): Invariant<ClocksContract> {
         : 'it must hold whole numbers, by node';
     },
     onEvent(event, last) {
-      if (irregular === undefined && !followsMergeRule(event, last)) irregular = { event, last };
+      if (irregular === undefined && irregularEntries(event, last).length > 0)
+        irregular = { event, last };
     },
     onEmit(node, name, value, context) {
       if (name !== 'compared') return;
@@ -59,12 +60,13 @@ interface IrregularStamp {
   readonly last: Event | undefined;
 }
 
-function followsMergeRule({ stamp, sent = {}, causal }: Event, last: Event | undefined): boolean {
+/** The nodes whose entries do not follow from the last stamp and the message. */
+function irregularEntries({ stamp, sent = {}, causal }: Event, last: Event | undefined): NodeId[] {
   const before = last?.stamp ?? {};
-  return Object.keys({ ...before, ...sent, ...stamp, [causal.node]: 0 }).every((node) => {
+  return Object.keys({ ...before, ...sent, ...stamp, [causal.node]: 0 }).filter((node) => {
     const known = Math.max(before[node] ?? 0, sent[node] ?? 0);
     const count = stamp[node] ?? 0;
-    return node === causal.node ? count > known : count === known;
+    return node === causal.node ? count <= known : count !== known;
   });
 }
 
@@ -79,11 +81,12 @@ function locateMistake(irregular: IrregularStamp | undefined): {
         'all stamps are right: how does the comparison go through the entries, and what does it take a missing one for?',
     };
   const { event, last } = irregular;
+  const focus = irregularEntries(event, last);
   const picture = [
     `The first stamp that does not follow from those before it: ${event.id}`,
-    `  before       ${last === undefined ? 'no event' : formatVector(last.stamp)}`,
-    ...(event.sent === undefined ? [] : [`  the message  ${formatVector(event.sent)}`]),
-    `  afterwards   ${formatVector(event.stamp)}`,
+    `  before       ${last === undefined ? 'no event' : formatVector(last.stamp, focus)}`,
+    ...(event.sent === undefined ? [] : [`  the message  ${formatVector(event.sent, focus)}`]),
+    `  afterwards   ${formatVector(event.stamp, focus)}`,
   ];
   const method = event.sent === undefined ? 'tick' : 'receive';
   return { picture, lookAt: `what does ${method} make of each entry, and of its own?` };
@@ -111,10 +114,11 @@ function failWrongComparison(
   context: InvariantContext,
 ): never {
   const answerText = JSON.stringify(answer) ?? String(answer);
+  const focus = [a.causal.node, b.causal.node];
   const evidence =
     expected === 'same'
-      ? `${describeEvent(a)} has ${formatVector(a.stamp)}; compared with itself on ${node}, it is ${answerText}`
-      : `${describeEvent(a)} has ${formatVector(a.stamp)}, ${describeEvent(b)} has ${formatVector(b.stamp)}; ${node} calls the first ${answerText}, and in truth it is ${expected}`;
+      ? `${describeEvent(a)} has ${formatVector(a.stamp, focus)}; compared with itself on ${node}, it is ${answerText}`
+      : `${describeEvent(a)} has ${formatVector(a.stamp, focus)}, ${describeEvent(b)} has ${formatVector(b.stamp, focus)}; ${node} calls the first ${answerText}, and in truth it is ${expected}`;
   return context.fail({
     kind: 'safety',
     ...RULE_IDS[expected],

@@ -1,0 +1,125 @@
+/** The workload of the causal broadcast. It checks liveness; safety is left to `invariants/`. */
+
+import { type Connectivity, type NodeId, sortNodes } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import { messagesCarrying } from '../feedback/link-messages.ts';
+import { type BroadcastLog, broadcastLog } from './broadcast-log.ts';
+import { BROADCAST_AFTER_FAULTS_MS, DELIVERY_MS, RECOVERY_MS } from './limits.ts';
+import type { ClocksCluster } from './types.ts';
+
+export class BroadcastWorkload {
+  readonly #cluster: ClocksCluster;
+  readonly #log: BroadcastLog;
+  /** What a node broadcasts once it has delivered a message, keyed by node and message. */
+  readonly #answers = new Map<string, string>();
+
+  constructor(cluster: ClocksCluster) {
+    this.#cluster = cluster;
+    this.#log = broadcastLog(cluster);
+    cluster.onEmit((node, name, value) => {
+      if (name !== 'delivers') return;
+      const key = `${node} ${value.text}`;
+      const answer = this.#answers.get(key);
+      if (answer === undefined) return;
+      cluster.after(1, () => {
+        this.#answers.delete(key);
+        this.broadcast(node, answer);
+      });
+    });
+  }
+
+  /** Does nothing if the node is paused. */
+  broadcast(node: NodeId, text: string): void {
+    this.#cluster.invoke(node, 'broadcast', text);
+  }
+
+  /** As soon as `node` has delivered `text`, it broadcasts `answer`. */
+  answerOnDelivery(node: NodeId, text: string, answer: string): void {
+    this.#answers.set(`${node} ${text}`, answer);
+  }
+
+  hasDelivered(node: NodeId, text: string): boolean {
+    return this.#log.withText(text).some((message) => this.#log.deliveredBy(node).has(message));
+  }
+
+  /** These nodes must deliver `text` in time, even though other messages are still in flight. */
+  expectDeliveredWithin(
+    text: string,
+    nodes: readonly NodeId[],
+    withinMs: number,
+    reason: string,
+  ): void {
+    const missing = () => nodes.filter((node) => !this.hasDelivered(node, text));
+    if (!this.#cluster.runUntil(() => missing().length === 0, withinMs))
+      this.#failHeldBack(text, missing(), `within ${withinMs} ms; ${reason}`);
+  }
+
+  /**
+   * While some nodes are paused or cut off, each of the others delivers what it can: first what is
+   * left from before, then one new message of each node.
+   */
+  expectDeliveriesAmong({ running, areConnected }: Connectivity): void {
+    const log = this.#log;
+    const expectNoneDue = (ms: number) => {
+      const due = () =>
+        running.flatMap((node) =>
+          log.sent
+            .filter((message) => !log.deliveredBy(node).has(message))
+            .filter((message) => areConnected(message.from, node))
+            .filter((message) => log.missingDependency(node, message) === undefined)
+            .map((message) => ({ node, message })),
+        );
+      const dueBefore = due();
+      this.#cluster.run(ms);
+      const late = dueBefore.find(({ node, message }) => !log.deliveredBy(node).has(message));
+      if (late === undefined) return;
+      const reason = `its link from ${late.message.from} works, and it has delivered all that this message depends on`;
+      this.#failHeldBack(late.message.text, [late.node], `within ${ms} ms; ${reason}`);
+    };
+    expectNoneDue(BROADCAST_AFTER_FAULTS_MS);
+    for (const node of running) this.broadcast(node, `${node} is still here`);
+    expectNoneDue(DELIVERY_MS);
+  }
+
+  #failHeldBack(text: string, nodes: readonly NodeId[], details: string): never {
+    return this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'held-back',
+      rule: 'A message waits for nothing but what it depends on (contract, CausalBroadcastLike)',
+      evidence: `"${text}" was not delivered by ${sortNodes(nodes).join(', ')} ${details}`,
+      lookAt: 'for which messages does this one wait, and had its sender delivered them?',
+      picture: messagesCarrying(this.#cluster, nodes[0] ?? '', text),
+    });
+  }
+
+  /** Every node must deliver every broadcast in time. */
+  expectAllDelivered(withinMs: number): void {
+    const [cluster, log] = [this.#cluster, this.#log];
+    const behind = () => cluster.nodes.find((node) => log.deliveredBy(node).size < log.sent.length);
+    cluster.runUntil(() => this.#answers.size === 0 && behind() === undefined, withinMs);
+    const node = behind();
+    if (node === undefined) return;
+    const delivered = log.deliveredBy(node);
+    const message = log.sent.find((each) => !delivered.has(each));
+    const lastTexts = [...delivered].slice(-6).map(({ text }) => `"${text}"`);
+    cluster.fail({
+      kind: 'liveness',
+      ruleId: 'not-delivered',
+      rule: 'Every message is delivered at each node, once its link lets it through (contract)',
+      evidence: `"${message?.text}", broadcast by ${message?.from} at ${formatSeconds(message?.atMs ?? 0)}, had not been delivered by ${node} at ${formatSeconds(cluster.nowMs)}; delivered there: ${lastTexts.join(', ') || 'nothing'}`,
+      lookAt: 'what does the message wait for, and who looks at it again when that has arrived?',
+      picture: messagesCarrying(cluster, node, message?.text),
+    });
+  }
+
+  /** Each node broadcasts once more, and all deliver that. */
+  expectAllAreHeard(): void {
+    for (const node of this.#cluster.nodes) this.broadcast(node, `${node} is well`);
+    this.#cluster.sometimes('something was broadcast', this.#log.sent.length > 0);
+    this.expectAllDelivered(RECOVERY_MS);
+  }
+}
+
+export function broadcastWorkload(cluster: ClocksCluster): BroadcastWorkload {
+  return cluster.state('broadcasts', () => new BroadcastWorkload(cluster));
+}

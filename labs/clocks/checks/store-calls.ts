@@ -1,0 +1,121 @@
+/** The calls of the stores that are under way, each with the time limit that the contract gives it. */
+
+import type { NodeId } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import type { Interval } from '../contract.ts';
+import { SLACK_MS } from './limits.ts';
+import type { ClocksCluster } from './types.ts';
+
+export type StoreCall = { readonly node: NodeId; readonly key: string } & (
+  | { readonly method: 'commit' | 'read' }
+  | { readonly method: 'readAt'; readonly at: number }
+);
+
+interface PendingCall {
+  readonly call: StoreCall;
+  readonly sinceMs: number;
+  /** Its clock was set while it waited, or while a call waited that is still ahead of it. */
+  isExcused: boolean;
+}
+
+/** `earliestMs` moves in steps of 1 ms, and falls behind by the drift and the drift that is assumed. */
+const STEP_MS = 1;
+const SLOWEST_RATE = 1 - 2 * 200e-6;
+
+export class StoreCalls {
+  readonly #cluster: ClocksCluster;
+  readonly #pending = new Set<PendingCall>();
+
+  constructor(cluster: ClocksCluster) {
+    this.#cluster = cluster;
+  }
+
+  get pendingCount(): number {
+    return this.#pending.size;
+  }
+
+  /** Notes a call that begins when its clock shows `now`. Returns the function that notes its end. */
+  begin(call: StoreCall, now: Interval | undefined): () => void {
+    const cluster = this.#cluster;
+    const ahead = this.#waitingOn(call.node);
+    const isExcused = call.method !== 'read' && ahead.some((other) => other.isExcused);
+    const pending = { call, sinceMs: cluster.nowMs, isExcused };
+    this.#pending.add(pending);
+    if (now !== undefined) {
+      const commitCount = ahead.filter((other) => other.call.method === 'commit').length;
+      const { ms, reason } = limitOf(call, now, commitCount);
+      const pauses = cluster.faultCount('pause');
+      // The check comes last in its instant, so that an answer at the very limit counts.
+      cluster.after(ms + 0.001, () => {
+        if (
+          this.#pending.has(pending) &&
+          !pending.isExcused &&
+          cluster.faultCount('pause') === pauses
+        )
+          this.#failSlow(pending, reason);
+      });
+    }
+    return () => this.#pending.delete(pending);
+  }
+
+  /** Notes that the clock of a node has been set. A call that sleeps cannot know that. */
+  excuseCallsOn(node: NodeId): void {
+    for (const pending of this.#waitingOn(node)) pending.isExcused = true;
+  }
+
+  failOldest(reason: string): void {
+    const [oldest] = this.#pending;
+    if (oldest !== undefined) this.#failSlow(oldest, reason);
+  }
+
+  #waitingOn(node: NodeId): PendingCall[] {
+    return [...this.#pending].filter(({ call }) => call.node === node && call.method !== 'read');
+  }
+
+  #failSlow({ call, sinceMs }: PendingCall, reason: string): never {
+    const evidence = `${describeCall(call)}, made at ${formatSeconds(sinceMs)}, was not answered by ${formatSeconds(this.#cluster.nowMs)}: ${reason}`;
+    if (call.method === 'read')
+      this.#cluster.fail({
+        kind: 'liveness',
+        ruleId: 'read-waits',
+        rule: 'read resolves at once, even while commits wait (contract, StoreLike.read)',
+        evidence,
+        lookAt: 'which version can be returned without waiting?',
+      });
+    return this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'needless-wait',
+      rule: 'A call waits as long as it must, and no longer (handout, The contract)',
+      evidence,
+      lookAt: 'for which reading of which clock does this call wait?',
+    });
+  }
+}
+
+/** `the read of "k2" on t2` */
+export const describeCall = ({ method, key, node }: StoreCall) =>
+  `the ${method} of ${JSON.stringify(key)} on ${node}`;
+
+function limitOf(
+  call: StoreCall,
+  { earliestMs, latestMs }: Interval,
+  commitsAhead: number,
+): { readonly ms: number; readonly reason: string } {
+  const slack = `${SLACK_MS} ms more are allowed`;
+  if (call.method === 'commit') {
+    const widthMs = latestMs - earliestMs;
+    const others = commitsAhead === 0 ? '' : `, and ${commitsAhead} ms for the commits that waited`;
+    return {
+      ms: widthMs / SLOWEST_RATE + SLACK_MS + commitsAhead,
+      reason: `the interval of the clock was ${widthMs.toFixed(1)} ms wide; ${slack}${others}`,
+    };
+  }
+  if (call.method !== 'readAt') return { ms: SLACK_MS, reason: `${SLACK_MS} ms are allowed` };
+  const waitMs = call.at - earliestMs;
+  if (waitMs < 0)
+    return { ms: SLACK_MS, reason: `its timestamp was past, so ${SLACK_MS} ms are allowed` };
+  return {
+    ms: waitMs / SLOWEST_RATE + STEP_MS + SLACK_MS,
+    reason: `its timestamp was past after ${waitMs.toFixed(1)} ms; ${slack}`,
+  };
+}

@@ -1,0 +1,112 @@
+/** Part A, continued: all short histories of the clock, and the mutex at the limits of its contract. */
+
+import type { Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { FREE_MUTEX_MS, RECOVERY_MS, VERY_LONG_MS } from '../checks/limits.ts';
+import { mutexWorkload } from '../checks/mutex-workload.ts';
+import { SWARM } from '../checks/seeds.ts';
+import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
+import { restoreLink, slowLink } from '../checks/workload.ts';
+import { mutexSwarm } from './h-swarm.ts';
+import { allClockHistories } from './histories.ts';
+
+/** The others ask one by one. The holder has heard them all when it releases, and asks again at once. */
+function askAgainAtOnce(cluster: ClocksCluster): void {
+  const mutex = mutexWorkload(cluster);
+  for (let round = 0; round < 8; round++) {
+    const [holder = '', ...others] = cluster.draw.shuffle(cluster.nodes);
+    mutex.takeTurns(holder, { turns: 2, holdMs: 40 * cluster.nodes.length });
+    for (const node of others) {
+      cluster.run(30);
+      mutex.takeTurn(node, 10);
+    }
+    mutex.expectAllGranted(RECOVERY_MS);
+  }
+  mutex.expectFewMessages();
+}
+
+/** Nodes ask again and again, so that answers on a slow link arrive during the next request. */
+function raceOnSlowLink(cluster: ClocksCluster): void {
+  const mutex = mutexWorkload(cluster);
+  for (let round = 0; round < 16; round++) {
+    const [from = '', to = ''] = cluster.draw.shuffle(cluster.nodes);
+    slowLink(cluster, from, to, cluster.draw.pick([20, 60]));
+    for (const node of cluster.draw.shuffle(cluster.nodes)) {
+      mutex.takeTurns(node, { turns: 2, holdMs: cluster.draw.pick([0, 5]) });
+      cluster.run(cluster.draw.pick([0, 5, 10]));
+    }
+    mutex.expectAllGranted(RECOVERY_MS);
+    restoreLink(cluster, from, to);
+  }
+}
+
+/** The mutex is held for a minute, while the others wait. */
+function holdForLong(cluster: ClocksCluster): void {
+  const mutex = mutexWorkload(cluster);
+  const [holder = '', ...others] = cluster.nodes;
+  mutex.takeTurn(holder, VERY_LONG_MS);
+  cluster.run(FREE_MUTEX_MS);
+  for (const node of others) mutex.takeTurn(node, 10);
+  mutex.expectAllGranted(VERY_LONG_MS + RECOVERY_MS);
+}
+
+/** Two nodes ask while they hear nothing from each other for a minute. A third answers both. */
+function cutForLong(cluster: ClocksCluster): void {
+  const mutex = mutexWorkload(cluster);
+  const { m1, m2 } = cluster.ids;
+  cluster.cut([m1], [m2]);
+  cluster.cut([m2], [m1]);
+  // Each would hold it until the end of the cut, so that two who give up waiting meet.
+  const endMs = cluster.nowMs + VERY_LONG_MS;
+  for (const node of [m1, m2])
+    mutex.acquire(node, () =>
+      cluster.after(Math.max(10, endMs - cluster.nowMs), () => mutex.release(node)),
+    );
+  cluster.run(VERY_LONG_MS);
+  cluster.heal();
+  mutex.expectAllGranted(RECOVERY_MS);
+}
+
+/** All nodes take so many turns that their times get four digits. */
+function takeManyTurns(cluster: ClocksCluster): void {
+  const mutex = mutexWorkload(cluster);
+  const turns = Math.ceil(1200 / cluster.nodes.length ** 2);
+  for (const node of cluster.nodes) mutex.takeTurns(node, { turns, holdMs: 5 });
+  mutex.expectTurnsGoOn(FREE_MUTEX_MS);
+  mutex.expectFewMessages();
+}
+
+const CASES = [
+  ...[3, 4, 2, 5].map((m) => ({ m, run: askAgainAtOnce })),
+  ...[2, 3].map((m) => ({ m, run: raceOnSlowLink })),
+  { m: 3, run: holdForLong },
+  { m: 3, run: cutForLong },
+  ...[2, 12].map((m) => ({ m, run: takeManyTurns })),
+];
+
+export const lamportLimits: readonly Scenario<ClocksContract>[] = [
+  {
+    id: 'A10',
+    title: 'times and their order are right in every short history, and in a very long one',
+    points: 1,
+    lookAt: 'which two times does this event have to be above?',
+    ...allClockHistories('l'),
+  },
+  {
+    id: 'A11',
+    title: 'the mutex serves two nodes or twelve, a holder that asks again, and waits of a minute',
+    points: 2,
+    nodes: { m: 3 },
+    sizes: CASES.map(({ m }) => ({ m })),
+    seeds: seedsFor(CASES),
+    lookAt: 'what does a node keep from one turn to the next, and for how long does it wait?',
+    run: (cluster) => caseOf(cluster, CASES).run(cluster),
+  },
+  {
+    id: 'A12',
+    title: 'the mutex holds under any mix of faults',
+    points: 2,
+    seeds: SWARM,
+    ...mutexSwarm,
+  },
+];

@@ -1,0 +1,109 @@
+/** Part B, continued: all short histories of the clock, and the broadcast at the limits of its contract. */
+
+import type { Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { broadcastWorkload } from '../checks/broadcast-workload.ts';
+import { DELIVERY_MS, RECOVERY_MS, VERY_LONG_MS } from '../checks/limits.ts';
+import { SWARM } from '../checks/seeds.ts';
+import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
+import { randomTexts, slowLink } from '../checks/workload.ts';
+import { broadcastSwarm } from './h-swarm.ts';
+import { allClockHistories } from './histories.ts';
+
+const ODD_TEXTS = ['yes', 'yes', '', '', '__proto__', 'null', '0', 'a:b|c,d "e"\n', ' é🙂 ', 'yes'];
+
+/** Each node sends the same odd texts. At one node they have to wait. */
+function sendOddTexts(cluster: ClocksCluster): void {
+  slowLink(cluster, cluster.ids.b1, cluster.ids.b2, 100);
+  for (const text of ODD_TEXTS)
+    for (const node of cluster.nodes) {
+      broadcastWorkload(cluster).broadcast(node, text);
+      cluster.run(10);
+    }
+}
+
+/** Nodes answer from inside `deliver`: their own messages, answers, and messages that have waited. */
+function answerEverything(cluster: ClocksCluster): void {
+  const { b1, b2, b3 } = cluster.ids;
+  slowLink(cluster, b1, b3, 300);
+  const [question = '', ...answers] = randomTexts(cluster, 9);
+  let previous = question;
+  for (const [i, node] of [b1, b1, b2, b2, b3, b3, b2, b1].entries()) {
+    const answer = answers[i] ?? '';
+    cluster.invoke(node, 'answerAtOnce', previous, answer);
+    previous = answer;
+  }
+  // b3 gives this answer while others still wait there.
+  cluster.invoke(b3, 'answerAtOnce', question, 'wait for me');
+  broadcastWorkload(cluster).broadcast(b1, question);
+}
+
+/** A question is held up for a minute, and all answers to it have to wait for that long. */
+const holdUpAnswers = (count: number) => (cluster: ClocksCluster) => {
+  const broadcasts = broadcastWorkload(cluster);
+  const { b1, b2, b3 } = cluster.ids;
+  const [question = '', ...answers] = randomTexts(cluster, count + 1);
+  cluster.cut([b1], [b3]);
+  broadcasts.broadcast(b1, question);
+  broadcasts.expectDeliveredWithin(question, [b2], DELIVERY_MS, 'it depends on nothing');
+  for (const answer of answers) {
+    broadcasts.broadcast(b2, answer);
+    cluster.run(1);
+  }
+  cluster.run(VERY_LONG_MS);
+  broadcasts.broadcast(b1, 'thanks for all answers');
+  cluster.heal();
+  if (!cluster.runUntil(() => broadcasts.hasDelivered(b3, question), RECOVERY_MS)) return;
+  const reason = `it had arrived long before, and ${b3} has now delivered "${question}"`;
+  broadcasts.expectDeliveredWithin(answers[0] ?? '', [b3], DELIVERY_MS, reason);
+};
+
+/** Each node answers the one before, and the last node gets the whole chain backwards. */
+function reverseLongChain(cluster: ClocksCluster): void {
+  const [last = '', ...chain] = cluster.draw.shuffle(cluster.nodes);
+  const texts = randomTexts(cluster, chain.length);
+  for (const [i, node] of chain.entries()) {
+    slowLink(cluster, node, last, 60 * (chain.length - i));
+    if (i > 0) cluster.invoke(node, 'answerAtOnce', texts[i - 1] ?? '', texts[i] ?? '');
+  }
+  broadcastWorkload(cluster).broadcast(chain[0] ?? '', texts[0] ?? '');
+}
+
+const CASES = [
+  ...[3, 2].map((b) => ({ b, run: sendOddTexts })),
+  ...[3, 4].map((b) => ({ b, run: answerEverything })),
+  { b: 12, run: reverseLongChain },
+  ...[1, 1030].map((count) => ({ b: 3, run: holdUpAnswers(count) })),
+];
+
+export const vectorLimits: readonly Scenario<ClocksContract>[] = [
+  {
+    id: 'B9',
+    title: 'every pair is classified correctly in every short history, and in a very long one',
+    points: 1,
+    lookAt: 'which entries does this stamp have, and which should it have?',
+    ...allClockHistories('v'),
+  },
+  {
+    id: 'B10',
+    title: 'equal texts, answers to answers and a thousand waiting messages are all delivered',
+    points: 2,
+    nodes: { b: 3 },
+    sizes: CASES.map(({ b }) => ({ b })),
+    seeds: seedsFor(CASES),
+    lookAt: 'by what does a node tell one message from another, and how long does it keep one?',
+    run(cluster) {
+      const broadcasts = broadcastWorkload(cluster);
+      caseOf(cluster, CASES).run(cluster);
+      broadcasts.expectAllDelivered(RECOVERY_MS);
+      broadcasts.expectAllAreHeard();
+    },
+  },
+  {
+    id: 'B11',
+    title: 'causes come first, and nothing waits needlessly, under any mix of faults',
+    points: 2,
+    seeds: SWARM,
+    ...broadcastSwarm,
+  },
+];

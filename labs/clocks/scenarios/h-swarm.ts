@@ -1,0 +1,156 @@
+/** The swarms of all six programs, for `lab test` and for `lab hunt`. */
+
+import { type Draw, type Hunt, type NodeId, randomName, swarm } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import { broadcastWorkload } from '../checks/broadcast-workload.ts';
+import {
+  broadcastClauses,
+  hlcClauses,
+  lamportClauses,
+  mutexClauses,
+  storeClauses,
+  vectorClauses,
+} from '../checks/clauses.ts';
+import {
+  type BroadcastInput,
+  broadcastEnvelope,
+  clockEnvelope,
+  type EventInput,
+  mutexEnvelope,
+  type StoreInput,
+  storeEnvelope,
+  type TurnInput,
+} from '../checks/envelope.ts';
+import { mutexWorkload } from '../checks/mutex-workload.ts';
+import { keyOn, RATES, storeWorkload } from '../checks/store-workload.ts';
+import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
+import { slowLink } from '../checks/workload.ts';
+
+const SCALE = { startMs: [10], busyMs: [30, 300, 1500], faults: [1, 2, 4, 8] };
+
+const clockSwarm = (kind: 'l' | 'v' | 'h', clauses: typeof hlcClauses) => ({
+  lookAt: 'which events happened before this one, and what does its stamp say of them?',
+  ...swarm<ClocksContract, EventInput>({
+    envelope: clockEnvelope(kind),
+    clauses,
+    scale: { ...SCALE, operations: [5, 12, 25] },
+    operate(cluster, input, draw) {
+      const node = draw.pick(cluster.nodes);
+      for (let i = 0; i < input.events; i++)
+        if (input.kind === 'local') cluster.invoke(node, 'local');
+        else cluster.invoke(node, 'send', draw.pick(without(cluster.nodes, node)));
+      return node;
+    },
+  }),
+});
+
+export const hlcSwarm = clockSwarm('h', hlcClauses);
+
+/** Picks the node of an operation. Unless `slowLinkMs` is 0, one of its links becomes that slow. */
+function pickNode(cluster: ClocksCluster, slowLinkMs: number, draw: Draw): NodeId {
+  const node = draw.pick(cluster.nodes);
+  if (slowLinkMs > 0) slowLink(cluster, node, draw.pick(without(cluster.nodes, node)), slowLinkMs);
+  return node;
+}
+
+export const mutexSwarm = {
+  lookAt: 'which requests did this node know of, and which times did they have?',
+  ...swarm<ClocksContract, TurnInput>({
+    envelope: mutexEnvelope,
+    clauses: mutexClauses,
+    scale: { ...SCALE, operations: [3, 8, 16] },
+    operate(cluster, { turns, holdMs, slowLinkMs }, draw) {
+      const node = pickNode(cluster, slowLinkMs, draw);
+      mutexWorkload(cluster).takeTurns(node, { turns, holdMs });
+      return node;
+    },
+    targets: (cluster) => [mutexWorkload(cluster).holder ?? []].flat(),
+  }),
+};
+
+export const broadcastSwarm = {
+  lookAt: 'what had the sender delivered, and what does its message say of that?',
+  ...swarm<ClocksContract, BroadcastInput>({
+    envelope: broadcastEnvelope,
+    clauses: broadcastClauses,
+    scale: { ...SCALE, operations: [3, 8, 16] },
+    operate(cluster, { text, answers, slowLinkMs }, draw) {
+      const node = pickNode(cluster, slowLinkMs, draw);
+      const texts = cluster.state('texts', () => ({ count: 0 }));
+      const newText = () => randomName(cluster, `text${++texts.count}`);
+      const first = { new: newText(), repeated: 'again', empty: '' }[text];
+      // A text that is not new would be answered each time.
+      for (let i = 0, question = first; text === 'new' && i < answers; i++) {
+        const answer = newText();
+        cluster.invoke(draw.pick(cluster.nodes), 'answerAtOnce', question, answer);
+        question = answer;
+      }
+      broadcastWorkload(cluster).broadcast(node, first);
+      return node;
+    },
+  }),
+};
+
+function callStore(
+  cluster: ClocksCluster,
+  { call, uncertaintyMs }: StoreInput,
+  draw: Draw,
+): NodeId {
+  const store = storeWorkload(cluster);
+  const node = draw.pick(cluster.nodes);
+  const key = keyOn(node);
+  const commitElsewhere = () => store.commitOnSlowestClock(draw.pick(without(cluster.nodes, node)));
+  const calls = {
+    commit: () => store.commit(node, key, commitElsewhere),
+    commits() {
+      for (let i = 0; i < 3; i++) store.commit(node, key);
+    },
+    chain: () => store.commitSequentially(3, { reads: true }),
+    read: () => store.read(node, key, commitElsewhere),
+    readAt() {
+      const now = store.now(node);
+      if (now === undefined) return;
+      const at = draw.pick([now.earliestMs, now.latestMs]) + draw.pick([-30, -1, 0, 0, 1, 30]);
+      store.readAt(node, key, at, commitElsewhere);
+    },
+    synchronise() {
+      store.drift(node, draw.pick(Object.values(RATES)));
+      store.synchronise(node, draw.pick([-1, 1, 1, 0]) * uncertaintyMs, uncertaintyMs);
+    },
+  };
+  calls[call]();
+  return node;
+}
+
+export const storeSwarm = {
+  lookAt: 'what did the clock of this node say when the call began, and when it ended?',
+  ...swarm<ClocksContract, StoreInput>({
+    envelope: storeEnvelope,
+    clauses: storeClauses,
+    scale: { startMs: [10], busyMs: [30, 150, 600], faults: [0, 0, 1, 2], operations: [6, 15, 40] },
+    operate: callStore,
+  }),
+};
+
+const hunt = (
+  id: string,
+  subject: string,
+  part: string,
+  scenario: Omit<ClocksHunt, 'id' | 'title' | 'needs'>,
+) => ({
+  id,
+  title: `${subject} keeps the contract under any mix of faults`,
+  needs: [part],
+  ...scenario,
+});
+
+type ClocksHunt = Hunt<ClocksContract>;
+
+export const hunts: readonly ClocksHunt[] = [
+  hunt('H1', 'the Lamport clock', 'A', clockSwarm('l', lamportClauses)),
+  hunt('H2', 'the mutex', 'A', mutexSwarm),
+  hunt('H3', 'the vector clock', 'B', clockSwarm('v', vectorClauses)),
+  hunt('H4', 'the broadcast', 'B', broadcastSwarm),
+  hunt('H5', 'the hybrid clock', 'C', hlcSwarm),
+  hunt('H6', 'the store', 'D', storeSwarm),
+];
