@@ -4,7 +4,7 @@
  */
 import type { Lab, Part } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
-import type { Explanation, PartResult, ScenarioResult } from '../results/report.ts';
+import type { Explanation, PartResult } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
 import { blockedPart, partOf, withExplanation } from './assemble.ts';
 import type { GradeOptions } from './options.ts';
