@@ -1,5 +1,6 @@
 /** An order on its way through Kafka: written once, kept through an outage, and booked once. */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import publish from './scenarios/a-publish.ts';
 import elect from './scenarios/b-election.ts';
 import consume from './scenarios/c-consume.ts';
@@ -13,6 +14,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '7–10',
   clustersPerCore: 2,
+  clauses,
   parts: [
     { id: 'A', title: 'Write it once', scenarios: publish },
     { id: 'B', title: 'No leader is left', scenarios: elect },

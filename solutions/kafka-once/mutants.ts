@@ -71,6 +71,29 @@ export default defineMutants([
     find: 'sequence++;',
     replace: '',
   }),
+  producer('always-asks-n1', {
+    bug: 'The leader is always looked up on n1.',
+    killedBy: 'A1',
+    find: 'await leaderOf(cluster, ORDERS)',
+    replace: "await leaderOf({ nodes: [cluster.node('n1')], node: cluster.node }, ORDERS)",
+  }),
+  producer('unreachable-starts-anew', {
+    bug: 'After UNREACHABLE the producer takes a new id, though an earlier attempt was appended.',
+    killedBy: 'A2',
+    find: SEND,
+    replace: `${SEND}.catch((error) => {
+      if (error.code === 'UNREACHABLE') [id, sequence] = [undefined, 0];
+      throw error;
+    })`,
+  }),
+  producer('id-outside-the-retries', {
+    bug: 'The producer id is asked for once, and an error is passed on.',
+    killedBy: 'A2',
+    find: '  await retrying(async () => {\n',
+    replace: `  id ??= await anyBroker(cluster).newProducerId();
+  await retrying(async () => {
+`,
+  }),
   runbook('elects-at-once', {
     bug: 'A broker that runs is elected, though the leader is only down.',
     killedBy: 'B1',
@@ -105,6 +128,18 @@ export default defineMutants([
     find: TWO,
     replace: `${TWO}, 'unclean.leader.election.enable': 'true'`,
   }),
+  runbook('ends-as-text', {
+    bug: 'The ends of the logs are sorted as text: 6 comes after 12.',
+    killedBy: 'B2',
+    find: 'Math.max(...ends)',
+    replace: 'ends.toSorted().at(-1)',
+  }),
+  runbook('leaves-the-new-disk', {
+    bug: 'The broker with the new disk is never started.',
+    killedBy: 'B2',
+    find: 'for (const node of empty) await formatAndStart(node);',
+    replace: '',
+  }),
   {
     name: 'commits-first',
     bug: 'The offset is committed to Kafka before the booking.',
@@ -137,6 +172,18 @@ export default defineMutants([
     killedBy: 'C1',
     find: 'await heartbeat();',
     replace: 'assignment = { epoch: 0, partitions: [0, 1, 2, 3] };',
+  }),
+  consumer('skips-to-the-watermark', {
+    bug: 'The next offset is the high watermark, though a fetch may give only some records.',
+    killedBy: 'C1',
+    find: 'last.offset + 1',
+    replace: 'await leader.highWatermark(log)',
+  }),
+  consumer('knows-one-eviction', {
+    bug: 'The member joins again after UNKNOWN_MEMBER_ID, and not after FENCED_MEMBER_EPOCH.',
+    killedBy: 'C1',
+    find: ", 'FENCED_MEMBER_EPOCH'",
+    replace: '',
   }),
   consumer('asks-and-then-books', {
     bug: 'The member makes sure that the partition is still its own, and then books without a condition.',

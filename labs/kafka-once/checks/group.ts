@@ -2,6 +2,7 @@
  * Members of a real consumer group, each a process with the submission in it, and the orders that
  * keep them busy.
  */
+import type { Heartbeat, KafkaRecord, TopicPartition } from 'faultlab/kafka';
 import { GROUP, type Transaction } from '../contract.ts';
 import { CheckedLedger } from './ledger.ts';
 import {
@@ -9,6 +10,7 @@ import {
   errorOf,
   type KafkaDrill,
   LONG_TIMEOUT,
+  refusingFirst,
   restrictToClient,
   retryStep,
   ScenarioProducer,
@@ -26,6 +28,7 @@ export interface Member {
   /** How often it has booked an order of a partition that was assigned to it. */
   bookings: number;
   isDead: boolean;
+  isFenced: boolean;
   /** Sees each transaction that would book an order, and may take it over. */
   intercept?: ((transaction: Transaction) => Promise<boolean> | undefined) | undefined;
 }
@@ -44,7 +47,7 @@ export class Group {
   readonly #producer: ScenarioProducer;
   readonly #ledger: CheckedLedger;
   readonly #members: Member[] = [];
-  readonly #refused = new Set<string>();
+  readonly #shortened = new Set<number>();
   #crash: unknown;
   #nextOrderAtMs = 0;
 
@@ -65,36 +68,49 @@ export class Group {
     );
     const group = new Group(drill);
     await group.#produceMore();
-    restrictToClient(drill, {
-      async heartbeat({ args }, perform) {
-        group.#refuseFirst('heartbeat', 'COORDINATOR_LOAD_IN_PROGRESS');
-        return group.#observeHeartbeat(args[0], await perform());
-      },
-      async fetch(_, perform) {
-        group.#refuseFirst('fetch', 'NOT_LEADER_OR_FOLLOWER');
-        return perform();
-      },
-    });
+    restrictToClient(
+      drill,
+      refusingFirst(
+        drill,
+        ['coordinator', 'heartbeat', 'partitions', 'fetch', 'committed', 'commit'],
+        {
+          heartbeat: ({ args }, perform) => group.#heartbeat(args[0] as Heartbeat, perform),
+          fetch: async ({ args }, perform) =>
+            group.#shortenOnce(args[0] as TopicPartition, (await perform()) as KafkaRecord[]),
+        },
+      ),
+    );
     return group;
   }
 
-  /**
-   * Refuses the first request of a kind. A broker that has just started sometimes does that; here
-   * it always happens, so that no verdict depends on luck.
-   */
-  #refuseFirst(request: string, code: string): void {
-    if (this.#refused.has(request)) return;
-    this.#refused.add(request);
-    this.#note(`n1 refuses the first ${request}`);
-    throw errorOf('n1', code, 'the broker is still loading');
+  /** A fetch need not give all records. For each partition, the first that has several gives one. */
+  #shortenOnce({ partition }: TopicPartition, records: readonly KafkaRecord[]) {
+    if (records.length < 2 || this.#shortened.has(partition)) return records;
+    this.#shortened.add(partition);
+    return records.slice(0, 1);
   }
 
-  #observeHeartbeat(heartbeat: unknown, answer: unknown): unknown {
-    const sender = heartbeat as { group: string; member: string };
+  /** Refuses the heartbeats of a member until it joins again, as if it had missed an epoch. */
+  fence(member: Member): void {
+    member.isFenced = true;
+    member.assigned = [];
+    this.#note(`${member.name} has missed an epoch`);
+  }
+
+  async #heartbeat(sender: Heartbeat, perform: () => Promise<unknown>): Promise<unknown> {
     const member = this.#members.find(
       ({ name }) => sender.group === GROUP && sender.member === name,
     );
-    if (member === undefined) return answer;
+    if (member === undefined) return perform();
+    if (member.isFenced && sender.epoch > 0)
+      throw errorOf(
+        'n1',
+        'FENCED_MEMBER_EPOCH',
+        'the member must give up its partitions and rejoin',
+      );
+    member.isFenced = false;
+    const answer = await perform();
+    if (member.isFenced) return answer;
     const { partitions } = answer as { partitions: number[] };
     if (partitions.join() !== member.assigned.join())
       this.#note(`${member.name} is given partitions [${partitions.join(', ')}]`);
@@ -119,6 +135,7 @@ export class Group {
       everAssigned: new Set(),
       bookings: 0,
       isDead: false,
+      isFenced: false,
     };
     this.#members.push(member);
     const ledger = drill.createHandle(`ledger for ${name}`, {

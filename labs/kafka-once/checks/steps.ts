@@ -133,6 +133,38 @@ export class ScenarioProducer {
   }
 }
 
+/** The errors of a broker that has just started. */
+const LOADING_ERRORS = {
+  partitions: 'UNKNOWN_TOPIC_OR_PARTITION',
+  newProducerId: 'COORDINATOR_LOAD_IN_PROGRESS',
+  coordinator: 'COORDINATOR_NOT_AVAILABLE',
+  heartbeat: 'COORDINATOR_LOAD_IN_PROGRESS',
+  committed: 'COORDINATOR_LOAD_IN_PROGRESS',
+  commit: 'COORDINATOR_LOAD_IN_PROGRESS',
+  fetch: 'NOT_LEADER_OR_FOLLOWER',
+};
+
+/**
+ * Interceptors that refuse the first request of each of these kinds, and pass the others to `inner`.
+ * A broker that has just started sometimes does that; here it always happens, so that no verdict
+ * depends on luck.
+ */
+export function refusingFirst(
+  drill: KafkaDrill,
+  kinds: readonly (keyof typeof LOADING_ERRORS)[],
+  inner: Readonly<Record<string, Interceptor>> = {},
+): Record<string, Interceptor> {
+  const refuseOnce = (kind: keyof typeof LOADING_ERRORS): Interceptor => {
+    let count = 0;
+    return async (request, perform) => {
+      if (++count > 1) return inner[kind] ? inner[kind](request, perform) : perform();
+      drill.note(`${request.node} refuses the first ${kind} request`);
+      throw errorOf(request.node, LOADING_ERRORS[kind], 'the broker is still loading');
+    };
+  };
+  return Object.fromEntries(kinds.map((kind) => [kind, refuseOnce(kind)]));
+}
+
 const OPERATOR_REQUESTS = ['start', 'stop', 'restart', 'format', 'run', 'remove', 'writeFile'];
 
 /**

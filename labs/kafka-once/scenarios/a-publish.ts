@@ -7,6 +7,7 @@ import {
   type KafkaDrill,
   LONG_TIMEOUT,
   readOrders,
+  refusingFirst,
   restrictToClient,
   retryStep,
   rotated,
@@ -183,6 +184,21 @@ async function waitForSuccessor(drill: KafkaDrill, lost: Broker): Promise<void> 
   });
 }
 
+/**
+ * Decides where the replicas go if the submission leaves that to Kafka, which would draw lots. Each
+ * broker is then the one that is lost in some variant, also the one that a client always asks.
+ */
+function placeLeaderBySeed(drill: KafkaDrill): void {
+  drill.intercept(({ node, op, args }, perform) => {
+    const [topic, options = {}] = args as Parameters<Broker['client']['createTopic']>;
+    if (op !== 'createTopic' || topic !== TOPIC || options.replicas) return perform();
+    const { replicationFactor, partitions = 1, settings = {} } = options;
+    if (replicationFactor !== 3 || partitions !== 1) return perform();
+    const replicas = [rotated(drill, 'n1', 'n2', 'n3')];
+    return drill.node(node).client.createTopic(topic, { replicas, settings });
+  });
+}
+
 const lostLeader: ServerScenario<'kafka'> = {
   id: 'A1',
   title: 'a confirmed order outlives its leader, and two brokers go on',
@@ -190,6 +206,7 @@ const lostLeader: ServerScenario<'kafka'> = {
   ...THREE_BROKERS,
   lookAt: 'who is "all" when the followers have fallen behind?',
   async run(drill) {
+    placeLeaderBySeed(drill);
     await drill.call('createOrders');
     restrictToClient(drill);
     const publisher = new Publisher(drill);
@@ -238,6 +255,31 @@ async function publishTimedOut(drill: KafkaDrill, publisher: Publisher): Promise
   await publisher.publish();
 }
 
+/** The errors of one order's attempts. Some tempt a producer to begin anew, and so does their number. */
+const ERRORS_IN_A_ROW = [
+  'NO_ANSWER',
+  'UNREACHABLE',
+  'NOT_LEADER_OR_FOLLOWER',
+  'NOT_ENOUGH_REPLICAS',
+  'NO_ANSWER',
+  'NO_ANSWER',
+];
+
+/** The first attempt is appended and gets no answer, and several more are refused. */
+async function publishAfterManyErrors(drill: KafkaDrill, publisher: Publisher): Promise<void> {
+  const codes = [...ERRORS_IN_A_ROW];
+  restrictToClient(drill, {
+    async produce({ node }, perform) {
+      if (codes.length === ERRORS_IN_A_ROW.length) await perform();
+      const code = codes.shift();
+      if (code === undefined) return perform();
+      drill.note(`an attempt ends with ${code}; the first one was appended`);
+      throw errorOf(node, code, 'the request has failed');
+    },
+  });
+  await publisher.publish();
+}
+
 const lostAnswers: ServerScenario<'kafka'> = {
   id: 'A2',
   title: 'an order is written once, though requests and answers are lost or late',
@@ -247,6 +289,8 @@ const lostAnswers: ServerScenario<'kafka'> = {
   async run(drill) {
     await createTopic(drill, [['n1']]);
     const publisher = new Publisher(drill);
+    restrictToClient(drill, refusingFirst(drill, ['partitions', 'newProducerId']));
+    await publisher.publish();
     for (const arrival of rotated<Arrival>(
       drill,
       'at once',
@@ -257,6 +301,8 @@ const lostAnswers: ServerScenario<'kafka'> = {
       await publisher.publish();
     }
     await publishTimedOut(drill, publisher);
+    await publishAfterManyErrors(drill, publisher);
+    await publisher.publish();
   },
 };
 

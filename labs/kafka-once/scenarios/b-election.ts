@@ -13,7 +13,8 @@ import {
 } from '../checks/steps.ts';
 import { ORDERS, TOPIC } from '../contract.ts';
 
-const ORDERS_PER_STEP = 4;
+/** With six, the longer copy ends at an offset that is the smaller one as text. */
+const ordersPerStep = ({ seed }: KafkaDrill) => (seed % 2 === 1 ? 4 : 6);
 /** A repair may start three JVMs, one after the other. */
 const REPAIR = { withinMs: 180_000 };
 const SAFE_SETTINGS = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
@@ -28,13 +29,17 @@ async function injectOutage(drill: KafkaDrill, fault: 'crash' | 'wipe') {
   const { cluster } = drill;
   const replicas = rotated(drill, drill.node('n1'), drill.node('n2'), drill.node('n3'));
   const [leader, second, third] = replicas;
-  const [variation] = rotated(drill, 'none', 'the next in line is ahead', 'the one ahead is down');
-  const [behind, ahead] =
-    variation === 'the next in line is ahead' ? [third, second] : [second, third];
+  const [{ isNextAhead, isAheadDown }] = rotated(
+    drill,
+    { isNextAhead: false, isAheadDown: false },
+    { isNextAhead: true, isAheadDown: true },
+    { isNextAhead: false, isAheadDown: true },
+  );
+  const [behind, ahead] = isNextAhead ? [third, second] : [second, third];
   await createTopic(drill, [replicas.map(({ name }) => name)]);
   const producer = new ScenarioProducer(drill, leader);
   const writeAndReplicateTo = async (node: Broker): Promise<ReplicaLog> => {
-    await producer.produce(ORDERS_PER_STEP);
+    await producer.produce(ordersPerStep(drill));
     const orders = producer.all;
     await retryStep(
       drill,
@@ -51,7 +56,7 @@ async function injectOutage(drill: KafkaDrill, fault: 'crash' | 'wipe') {
   drill.note(`${behind.name} has fallen behind, and later ${ahead.name}`);
   await leader[fault]();
   drill.note(`the leader ${leader.name} has lost its ${fault === 'wipe' ? 'disk' : 'power'}`);
-  if (variation === 'the one ahead is down') {
+  if (isAheadDown) {
     await ahead.crash();
     drill.note(`${ahead.name} has lost its power`);
   }

@@ -15,6 +15,8 @@ const deaths: ServerScenario<'kafka'> = {
     const group = await Group.open(drill);
     let older = await group.join();
     await group.expectProgress(older);
+    group.fence(older);
+    await group.expectProgress(older);
     const [moments] = rotated(drill, ['after', 'before'], ['before', 'after'], ['after', 'after']);
     for (const moment of moments) {
       const newer = await group.join();
