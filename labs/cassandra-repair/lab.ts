@@ -3,6 +3,7 @@
  * resurrecting deleted rows, and changing the ring.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import levels from './scenarios/a-consistency-levels.ts';
 import returningNode from './scenarios/b-returning-node.ts';
 import ringChange from './scenarios/c-ring-change.ts';
@@ -17,6 +18,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '5–8',
   clustersPerCore: 2,
+  clauses,
   parts: [
     { id: 'A', title: 'Ask enough replicas', scenarios: levels },
     { id: 'B', title: 'A node comes back', scenarios: returningNode },

@@ -53,6 +53,19 @@ export default defineMutants([
     find: OUTCOME,
     replace: "return 'unknown';",
   }),
+  client('expects-only-a-refusal', {
+    bug: 'A read handles unavailable, and passes a timeout on as an error.',
+    killedBy: 'A1',
+    find: "return 'unavailable';",
+    replace: `if (error.code !== 'unavailable') throw error;
+    return 'unavailable';`,
+  }),
+  client('timeout-means-absent', {
+    bug: 'A read that times out is taken for an order that is not there.',
+    killedBy: 'A1',
+    find: "return 'unavailable';",
+    replace: "return error.code === 'timeout' ? 'absent' : 'unavailable';",
+  }),
   runbook('counts-on-hints', {
     bug: 'The runbook waits for the hints to be delivered, and repairs nothing.',
     killedBy: 'B1',
@@ -79,6 +92,19 @@ export default defineMutants([
     killedBy: 'B1',
     find: REPAIR,
     replace: `${REPAIR} await node.cql('ALTER TABLE shop.orders WITH gc_grace_seconds = 0');`,
+  }),
+  runbook('absence-in-milliseconds', {
+    bug: 'The absence is in milliseconds and the grace period in seconds, so a node is wiped after minutes.',
+    killedBy: 'B1',
+    find: 'Date.parse(awaySince)) / 1000',
+    replace: 'Date.parse(awaySince))',
+  }),
+  runbook('never-starts-it', {
+    bug: 'The node that is to return is left down.',
+    killedBy: 'B1',
+    find: '  await node.start();\n  await waitForRing([node, ...others]);\n  // Hints',
+    replace: `  if (others.length > 0) return;
+  // Hints`,
   }),
   runbook('starts-it-as-it-is', {
     bug: 'The node is started with its old disk, and the repair spreads its deleted rows.',

@@ -13,37 +13,53 @@ import type { LoadResult, Order, SaveOutcome } from '../contract.ts';
 /** On a busy machine even a healthy replica can time out. */
 const TRIES_MAX = 4;
 
+interface Call {
+  readonly name: 'save' | 'load';
+  readonly arg: unknown;
+  readonly onTimeout?: () => Promise<void>;
+  /** The first statement is not sent, and ends with this error. */
+  readonly firstError?: CassandraError['code'] | undefined;
+}
+
 /** Calls the submission, and lets it do nothing but send statements to the node `via`. */
-async function callVia<T>(
-  drill: CassandraDrill,
-  via: CassandraServer,
-  call: { name: 'save' | 'load'; arg: unknown; onTimeout?: () => Promise<void> },
-) {
+async function callVia<T>(drill: CassandraDrill, via: CassandraServer, call: Call) {
   let hasTimedOut = false;
-  drill.intercept(async ({ node, op }, perform) => {
+  let hasWriteTimedOut = false;
+  let { firstError } = call;
+  drill.intercept(async ({ node, op, args }, perform) => {
     if (node !== via.name || op !== 'cql')
       throw new CassandraError({
         code: 'unreachable',
         message: `${node}: ${op}: this client has only cql, and only on ${via.name}`,
       });
+    if (firstError !== undefined) {
+      const code = firstError;
+      firstError = undefined;
+      drill.note(`a statement of ${call.name} ends with ${code}`);
+      throw new CassandraError({ code, message: `${node}: ${code}` });
+    }
     return perform().catch(async (error: CassandraError) => {
       hasTimedOut ||= error.code === 'timeout';
+      hasWriteTimedOut ||= error.code === 'timeout' && /\b(insert|update)\b/i.test(String(args[0]));
       if (error.code === 'timeout') await call.onTimeout?.();
       throw error;
     });
   });
-  return { answer: await drill.call<T>(call.name, [via.name, call.arg]), hasTimedOut };
+  return {
+    answer: await drill.call<T>(call.name, [via.name, call.arg]),
+    hasTimedOut,
+    hasWriteTimedOut,
+  };
 }
 
 /** Repeats a call until no replica times out, and returns its answer. */
 async function callWithRetries<T>(
   drill: CassandraDrill,
   via: CassandraServer,
-  name: 'save' | 'load',
-  arg: unknown,
+  call: Call,
 ): Promise<T> {
   for (let tries = 1; ; tries++) {
-    const { answer, hasTimedOut } = await callVia<T>(drill, via, { name, arg });
+    const { answer, hasTimedOut } = await callVia<T>(drill, via, call);
     if (!hasTimedOut || tries === TRIES_MAX) return answer;
   }
 }
@@ -59,7 +75,7 @@ async function expectSaved(
   via: CassandraServer,
   order: Order,
 ): Promise<void> {
-  const answer = await callWithRetries<SaveOutcome>(drill, via, 'save', order);
+  const answer = await callWithRetries<SaveOutcome>(drill, via, { name: 'save', arg: order });
   drill.expect(answer === 'saved', {
     ...MAJORITY_SERVES,
     evidence: `save of order ${order.id} through ${via.name} gave ${JSON.stringify(answer)}`,
@@ -70,9 +86,13 @@ async function expectLoaded(
   drill: CassandraDrill,
   via: CassandraServer,
   { id, item }: { id: number; item?: string },
-  { isIsolated = false } = {},
+  { isIsolated = false, firstError }: { isIsolated?: boolean } & Pick<Call, 'firstError'> = {},
 ): Promise<void> {
-  const answer = await callWithRetries<LoadResult>(drill, via, 'load', id);
+  const answer = await callWithRetries<LoadResult>(drill, via, {
+    name: 'load',
+    arg: id,
+    firstError,
+  });
   const evidence = `order ${id} was ${item ? `last saved as "${item}"` : 'never saved'}; load through ${via.name} gave ${JSON.stringify(answer)}`;
   if (answer === 'unavailable') return drill.expect(isIsolated, { ...MAJORITY_SERVES, evidence });
   drill.expect(
@@ -95,6 +115,7 @@ async function expectIsolatedSave(
   drill: CassandraDrill,
   isolated: CassandraServer,
   order: Order,
+  { firstError }: Pick<Call, 'firstError'> = {},
 ): Promise<void> {
   const onTimeout = async () => {
     await waitForFailureDetection(drill, isolated);
@@ -105,10 +126,11 @@ async function expectIsolatedSave(
       message: `${isolated.name}: the connection broke`,
     });
   };
-  const { answer, hasTimedOut } = await callVia<SaveOutcome>(drill, isolated, {
+  const { answer, hasTimedOut, hasWriteTimedOut } = await callVia<SaveOutcome>(drill, isolated, {
     name: 'save',
     arg: order,
     onTimeout,
+    firstError,
   });
   const isStored = (await isolated.held<Order>('shop.orders')).some(({ id }) => id === order.id);
   const evidence = `save of order ${order.id} through ${isolated.name}, which is cut off, gave ${JSON.stringify(answer)}; the order is stored on ${isStored ? `${isolated.name} only` : 'no node'}`;
@@ -119,7 +141,9 @@ async function expectIsolatedSave(
     lookAt: 'how many replicas have confirmed it, and what would a load on the other side find?',
   });
   drill.expect(
-    answer === 'refused' ? !isStored : answer === 'unknown' && (hasTimedOut || isStored),
+    answer === 'refused'
+      ? !isStored && !hasWriteTimedOut
+      : answer === 'unknown' && (hasTimedOut || isStored),
     {
       ruleId: 'honest-outcome',
       rule: 'save says refused if no replica was asked to store the order, and unknown if some may have it (handout, The contract)',
@@ -158,10 +182,16 @@ const partition: ServerScenario<'cassandra'> = {
     await waitForFailureDetection(drill, isolated);
     drill.note('all nodes have noticed the cut');
     await expectIsolatedSave(drill, isolated, orderOf(4, 'figs'));
+    await expectIsolatedSave(drill, isolated, orderOf(5, 'kiwis'), { firstError: 'unreachable' });
 
     const second = orderOf(1, 'pears');
     await expectSaved(drill, left, second);
-    await expectLoaded(drill, isolated, second, { isIsolated: true });
+    for (const firstError of [undefined, 'timeout', 'no-answer', 'unreachable'] as const)
+      await expectLoaded(drill, isolated, second, { isIsolated: true, firstError });
+    const onlyOnMajority = orderOf(6, "baker's rolls");
+    await expectSaved(drill, right, onlyOnMajority);
+    await expectLoaded(drill, isolated, onlyOnMajority, { isIsolated: true });
+    await expectLoaded(drill, left, onlyOnMajority);
     await expectLoaded(drill, right, second);
     const stored = await right.held<Order>('shop.orders');
     drill.expect(

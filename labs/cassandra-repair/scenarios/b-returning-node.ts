@@ -19,6 +19,8 @@ const HINT_WINDOW_MS = 1000;
 const BEYOND_HINT_WINDOW = { forMs: HINT_WINDOW_MS + 200 };
 const SHORT_GRACE_S = 1;
 const ONE_DAY_S = 86_400;
+/** Longer than the default hint window, and far within every grace period of B1. */
+const FOUR_HOURS_MS = 4 * 3_600_000;
 const TWO_DAYS_MS = 2 * ONE_DAY_S * 1000;
 /** The id of a row that only the scenario uses. It is not checked. */
 const PROBE_ID = 0;
@@ -40,7 +42,7 @@ const withinGrace: ServerScenario<'cassandra'> = {
       graceSeconds: { carts: ONE_DAY_S, orders: TEN_DAYS_S },
     });
     await shop.write(idsFrom(1, 6), { via, consistency: 'ALL', when: 'at first' });
-    const awaySince = new Date().toISOString();
+    const awaySince = new Date(Date.now() - (drill.seed % 2 ? 0 : FOUR_HOURS_MS)).toISOString();
     drill.cluster.links.isolate(away.name);
     await waitForFailureDetection(drill, away);
     await shop.write(idsFrom(11, 2), {
