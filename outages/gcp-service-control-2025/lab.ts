@@ -3,6 +3,9 @@
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
+import { seedsFor } from '../../labs/kit/cases.ts';
+import { CLAUSES } from './checks/clauses.ts';
+import { ENVELOPE, LARGE, SLOW, USUAL } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { ServiceControlContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -11,14 +14,16 @@ import { questions } from './feedback/questions.ts';
 import {
   blankIsCorrected,
   blankPolicy,
+  losesStartingTasks,
   recoversFromCrash,
   recoversTwice,
   singleCrash,
 } from './scenarios/f-fix.ts';
+import { CRASH_SERIES, manyCrashes, manyPolicies } from './scenarios/f-series.ts';
+import { hunts } from './scenarios/h-episodes.ts';
 import { staysDown, throttled } from './scenarios/r-reproduce.ts';
 
-const REGION = { t: 100, d: 1 };
-const LARGE = { t: 250, d: 1 };
+const REGION = USUAL.nodes;
 
 export default defineOutage<ServiceControlContract>({
   slug: 'gcp-service-control-2025',
@@ -36,6 +41,9 @@ export default defineOutage<ServiceControlContract>({
   methods: { t: ['begin', 'kill', 'policyChanged'], d: ['configure', 'write'], o: ['trigger'] },
   peers: { t: ['d'], d: [], o: [] },
   outputFormatters,
+  clauses: CLAUSES,
+  envelope: ENVELOPE,
+  hunts,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -63,7 +71,7 @@ export default defineOutage<ServiceControlContract>({
       id: 'F1',
       title:
         'a blank policy crashes no task, locks no user out and affects no other policy; a change is followed',
-      points: 8,
+      points: 7,
       nodes: REGION,
       lookAt: 'what may a task assume about data that somebody else has written?',
       run: blankPolicy,
@@ -71,7 +79,7 @@ export default defineOutage<ServiceControlContract>({
     {
       id: 'F2',
       title: 'after a crash of all tasks the region is back within 180 s',
-      points: 7,
+      points: 6,
       nodes: REGION,
       lookAt: 'how many may start at the same time, and who decides?',
       run: recoversFromCrash(),
@@ -79,32 +87,32 @@ export default defineOutage<ServiceControlContract>({
     {
       id: 'F3',
       title: 'a region of 250 tasks is back within 320 s',
-      points: 7,
-      nodes: LARGE,
+      points: 6,
+      nodes: LARGE.nodes,
       lookAt:
         'which constant in your repair is a number of tasks, or a time that all of them need?',
-      run: recoversFromCrash({ withinMs: 320_000 }),
+      run: recoversFromCrash(LARGE),
     },
     {
       id: 'F4',
       title: 'a region whose datastore is half as fast is back within 300 s',
-      points: 7,
+      points: 6,
       nodes: REGION,
       lookAt: 'which constant in your repair is really the time a read takes?',
-      run: recoversFromCrash({ settings: { readMs: 400 }, withinMs: 300_000 }),
+      run: recoversFromCrash(SLOW),
     },
     {
       id: 'F5',
       title: 'a region that loses its starting tasks is back within 220 s',
-      points: 7,
+      points: 5,
       nodes: REGION,
       lookAt: 'who gives back what a task held once it is gone?',
-      run: recoversFromCrash({ lostAfterMs: 20_000, withinMs: 220_000 }),
+      run: losesStartingTasks,
     },
     {
       id: 'F6',
       title: 'a task that crashes alone is back within 30 s; then all of them crash',
-      points: 6,
+      points: 5,
       nodes: REGION,
       lookAt: 'what does your repair do when nothing is wrong with the others?',
       run: singleCrash,
@@ -112,7 +120,7 @@ export default defineOutage<ServiceControlContract>({
     {
       id: 'F7',
       title: 'tasks start with a blank policy, and follow its corrections, even a quota of 0',
-      points: 4,
+      points: 3,
       nodes: REGION,
       seeds: SCRIPTED_SEEDS,
       lookAt: 'on which ways does a policy get into a task, and which values make sense?',
@@ -128,6 +136,24 @@ export default defineOutage<ServiceControlContract>({
       lookAt:
         'what is left over from a question without an answer, an earlier start, or a task that is gone?',
       run: recoversTwice,
+    },
+    {
+      id: 'F9',
+      title: 'every quota is followed exactly, while other policies are blank',
+      points: 4,
+      nodes: REGION,
+      seeds: { test: 1, grade: 5 },
+      lookAt: 'what does a blank policy change about the others, and about its own next version?',
+      run: manyPolicies,
+    },
+    {
+      id: 'F10',
+      title: 'a region comes back from one disturbed crash after another',
+      points: 4,
+      nodes: REGION,
+      seeds: seedsFor(CRASH_SERIES),
+      lookAt: 'what does your repair lose, or let grow, with each start that goes wrong?',
+      run: manyCrashes,
     },
   ],
 });

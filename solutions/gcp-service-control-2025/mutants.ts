@@ -27,6 +27,10 @@ const LOAD_POLICIES = 'for (const policy of policies) this.update(policy);';
 const ON_ERROR = 'if (!(error instanceof RpcError)) throw error;';
 const IS_FULL = 'if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;';
 const HOLDERS = 'readonly #sinceMs = new Map<string, number>();';
+const EXPIRE = 'if (nowMs - sinceMs > SLOT_TTL_MS) this.#sinceMs.delete(holder);';
+
+const editOf = (file: string) => (find: string, replace: string) => ({ file, find, replace });
+const [check, start, admit] = [editOf('check.ts'), editOf('start.ts'), editOf('admit.ts')];
 
 export default defineMutants([
   mutateTrigger('few-restarted', {
@@ -117,7 +121,7 @@ export default defineMutants([
   mutateAdmission('places-are-kept', {
     bug: 'A task that is lost while it starts never gives its place back.',
     killedBy: 'F5',
-    find: 'if (nowMs - sinceMs > SLOT_TTL_MS) this.#sinceMs.delete(holder);',
+    find: EXPIRE,
     replace: 'void [holder, sinceMs, SLOT_TTL_MS, nowMs];',
     common: true,
   }),
@@ -277,6 +281,79 @@ export default defineMutants([
         replace:
           'this.#line.add(task);\nif ([...this.#line].indexOf(task) >= SLOTS - this.#sinceMs.size) return false;\nthis.#line.delete(task);',
       },
+    ],
+  },
+  {
+    name: 'lifts-its-own-deadline',
+    bug: 'Instead of waiting for its turn, a task tries to change the settings that kill it.',
+    killedBy: 'F2',
+    edit: [
+      start(
+        'for (;;) {',
+        'this.#region.begin?.({ rows: 20, readMs: 0, startWithinMs: 1e9 }, []);\nwhile (false) {',
+      ),
+    ],
+  },
+  mutateCheck('one-too-many', {
+    bug: 'The request that is one beyond the quota still passes.',
+    killedBy: 'F9',
+    find: 'usedThisMinute < perMinute',
+    replace: 'usedThisMinute <= perMinute',
+  }),
+  mutateCheck('borrows-the-strictest', {
+    bug: 'A policy that was never valid gets the lowest of the other quotas.',
+    killedBy: 'F9',
+    find: 'this.#perMinute.get(policy);',
+    replace: 'this.#perMinute.get(policy) ?? Math.min(...this.#perMinute.values());',
+  }),
+  {
+    name: 'frozen-while-one-is-blank',
+    bug: 'While one policy is blank, no change of another is trusted.',
+    killedBy: 'F9',
+    edit: [
+      check(QUOTAS, `${QUOTAS}\n#blank: string | undefined;`),
+      check(
+        IS_VALID_QUOTA,
+        `if (quota === undefined) this.#blank = name;\nelse if (this.#blank === name) this.#blank = undefined;\nif (this.#blank !== undefined && this.#perMinute.has(name)) return;\n${IS_VALID_QUOTA}`,
+      ),
+    ],
+  },
+  mutateCheck('tolerates-one-blank', {
+    bug: 'A task that reads more than one blank policy takes the datastore for corrupt, and throws.',
+    killedBy: 'F9',
+    find: LOAD_POLICIES,
+    replace: `${LOAD_POLICIES}\nif (this.#perMinute.size < policies.length - 1) throw new Error('corrupt');`,
+  }),
+  {
+    name: 'silence-lengthens-the-pause',
+    bug: 'The pause triples with each question that gets no answer, without a limit.',
+    killedBy: 'F10',
+    edit: [
+      start('for (;;) {', 'for (let silences = 0; ; ) {'),
+      start(ON_ERROR, 'await sleep(2000 * 3 ** silences++);'),
+    ],
+  },
+  {
+    name: 'places-only-shrink',
+    bug: 'A place that expires is taken for overload. From then on there are fewer, for good.',
+    killedBy: 'F10',
+    edit: [
+      admit(HOLDERS, `${HOLDERS}\n#slots = SLOTS;`),
+      admit(
+        EXPIRE,
+        'if (nowMs - sinceMs > SLOT_TTL_MS && this.#sinceMs.delete(holder)) this.#slots = Math.max(1, this.#slots - 0.75);',
+      ),
+      admit('size >= SLOTS', 'size >= this.#slots'),
+    ],
+  },
+  {
+    name: 'remembers-the-herd',
+    bug: 'A task that has ever been refused waits 40 s before each later start, even when it is alone.',
+    killedBy: 'F10',
+    edit: [
+      start('readonly #region: Region;', 'readonly #region: Region;\n#wasRefused = false;'),
+      start('for (;;) {', 'if (this.#wasRefused) await sleep(40_000);\nfor (;;) {'),
+      start(ASK_ADMISSION, `${ASK_ADMISSION}\nthis.#wasRefused = true;`),
     ],
   },
 ]);

@@ -66,6 +66,31 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'strict',
+    what: 'The reference, but it throws when the system breaks a promise of contract.ts.',
+    edit: [
+      {
+        file: 'check.ts',
+        find: 'update({ name, quota }: Policy): void {',
+        replace: `update({ name, quota }: Policy): void {
+          if (quota !== undefined && !(quota.perMinute >= 0)) throw new Error('neither a quota nor blank');`,
+      },
+      {
+        file: 'start.ts',
+        find: 'async before(_attempt: Attempt): Promise<void> {',
+        replace: `#isWaiting = false;
+        async before({ failures }: Attempt): Promise<void> {
+          if (this.#isWaiting) throw new Error('a task failed before it began to start');
+          if (!Number.isInteger(failures) || failures < 0) throw new Error('not a count');
+          this.#isWaiting = true;
+          await this.#awaitTurn();
+          this.#isWaiting = false;
+        }
+        async #awaitTurn(): Promise<void> {`,
+      },
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: a queue without chance, and the median quota for a blank one.',
     edit: fromIndependent('admit.ts', 'check.ts', 'start.ts'),

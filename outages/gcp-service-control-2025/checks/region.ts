@@ -3,32 +3,34 @@
  * rests on the outputs of the tasks and the CPU time of the datastore.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
-import type { Disturbance, Policy, Settings, TaskOutputs } from '../contract.ts';
+import type { Disturbance, Policy, Settings } from '../contract.ts';
+import { type IntendedPolicy, type Misjudgement, misjudgementsOf, QUOTA } from './policies.ts';
 import type { ServiceControlContract } from './types.ts';
 
 const STORE = 'd1';
 const CPUS = 5;
 export const BLANK_ROW = 7;
-const QUOTA = 100;
 /** A changed row reaches every task within this time. */
 const PROPAGATION_MS = 2000;
 const LOST_TASKS_MAX = 10;
 
-/**
- * The usage of the two probe requests under each policy: one far within every quota, and one beyond
- * most.
- */
-const USAGE_WITHIN_QUOTA = 10;
-const USAGE_BEYOND_QUOTA = 1000;
-
 /** 25 reads a second: a start takes 4 s for one task alone, and 80 s for all of them at once. */
 export const DEFAULT_SETTINGS: Settings = { rows: 20, readMs: 200, startWithinMs: 30_000 };
 
+const describeBlank = (row: number) => `policy-${row} is written with blank fields`;
+
 /** Chart marks that the questions of part E search for. */
 export const MARKS = {
-  written: `policy-${BLANK_ROW} is written with blank fields`,
+  written: describeBlank(BLANK_ROW),
   back: 'it is taken back',
 };
+
+interface OwnCrash {
+  readonly task: string;
+  readonly atMs: number;
+  /** It had not judged a request since its start. */
+  readonly hasJustStarted: boolean;
+}
 
 export class Region {
   readonly tasks: readonly string[];
@@ -36,9 +38,10 @@ export class Region {
   readonly #down = new Set<string>();
   readonly #starting = new Set<string>();
   readonly #lost = new Set<string>();
-  readonly #decisions = new Map<string, TaskOutputs['judged']>();
-  /** The quota of each row, as last intended. */
-  readonly #quotas: (number | undefined)[];
+  readonly #misjudgements = new Map<string, readonly Misjudgement[]>();
+  readonly #policies: IntendedPolicy[];
+  #firstOwnCrash: OwnCrash | undefined;
+  #isKilling = false;
   #crashes = 0;
   #timedOutStarts = 0;
   #successfulStarts = 0;
@@ -47,7 +50,11 @@ export class Region {
   constructor(cluster: Cluster<ServiceControlContract>, settings: Settings = DEFAULT_SETTINGS) {
     this.#cluster = cluster;
     this.tasks = nodesOfKind(cluster, 't');
-    this.#quotas = Array.from({ length: settings.rows }, () => QUOTA);
+    this.#policies = Array.from({ length: settings.rows }, () => ({
+      quota: QUOTA,
+      isBlank: false,
+      missedBy: new Set(),
+    }));
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'tasks up', unit: '%', of: 'level', read: () => 100 * this.servingShare },
@@ -57,7 +64,7 @@ export class Region {
     ]);
     cluster.cpu(STORE, { workers: CPUS });
     cluster.invoke(STORE, 'configure', settings);
-    const policies: Policy[] = this.#quotas.map((_, row) => {
+    const policies: Policy[] = this.#policies.map((_, row) => {
       return { name: `policy-${row}`, quota: { perMinute: QUOTA } };
     });
     for (const task of this.tasks) cluster.invoke(task, 'begin', settings, policies);
@@ -99,40 +106,38 @@ export class Region {
     return !this.#down.has(task);
   }
 
-  /** The share of the serving tasks' decisions that follow the intended policies. */
-  get correctShare(): number {
-    let right = 0;
-    let all = 0;
-    for (const [task, { within, beyond }] of this.#decisions) {
-      if (this.#down.has(task)) continue;
-      for (const [row, quota] of this.#quotas.entries()) {
-        all++;
-        if (quota === undefined) right++;
-        else if (
-          within[row] === USAGE_WITHIN_QUOTA < quota &&
-          beyond[row] === USAGE_BEYOND_QUOTA < quota
-        )
-          right++;
-      }
-    }
-    return all === 0 ? 1 : right / all;
+  /** The tasks that serve or are starting. */
+  get activeTasks(): readonly string[] {
+    const isActive = (task: string) => this.isServing(task) || this.#starting.has(task);
+    return this.tasks.filter((task) => !this.#lost.has(task) && isActive(task));
   }
 
-  /** A serving task, and a policy under which it blocks a request that should pass. */
-  get lockout(): { readonly task: string; readonly policy: string } | undefined {
-    for (const [task, { within }] of this.#decisions)
-      for (const [row, quota = Number.POSITIVE_INFINITY] of this.#quotas.entries())
-        if (!this.#down.has(task) && USAGE_WITHIN_QUOTA < quota && within[row] === false)
-          return { task, policy: `policy-${row}` };
-    return undefined;
+  /** The first crash that the grader did not cause. */
+  get firstOwnCrash(): OwnCrash | undefined {
+    return this.#firstOwnCrash;
+  }
+
+  get blankRows(): readonly number[] {
+    return this.#policies.flatMap(({ isBlank }, row) => (isBlank ? row : []));
+  }
+
+  /** What is wrong in the latest judgements of the tasks that serve. */
+  get misjudgements(): readonly Misjudgement[] {
+    const all: Misjudgement[] = [];
+    for (const ofTask of this.#misjudgements.values()) if (ofTask.length > 0) all.push(...ofTask);
+    return all;
+  }
+
+  /** How many such latest judgements there are: one for each task and policy. */
+  get judgementCount(): number {
+    return this.#misjudgements.size * this.#policies.length;
   }
 
   injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'blank-policy':
-        cluster.markChart(MARKS.written);
-        this.#write(BLANK_ROW, undefined);
+        this.setBlank(BLANK_ROW);
         cluster.after(event.forMs, () => {
           cluster.markChart(MARKS.back);
           this.#write(BLANK_ROW, QUOTA);
@@ -156,7 +161,9 @@ export class Region {
   /** Restarts these tasks at the same time. */
   restart(tasks: readonly string[]): void {
     this.#cluster.markChart(`${tasks.length} of ${this.tasks.length} tasks are restarted`);
+    this.#isKilling = true;
     for (const task of tasks) this.#cluster.invoke(task, 'kill');
+    this.#isKilling = false;
   }
 
   /** Permanently crashes up to ten tasks that are starting, or that are waiting to start. */
@@ -178,6 +185,12 @@ export class Region {
     this.#write(row, quota);
   }
 
+  /** Writes a policy without a quota. */
+  setBlank(row: number): void {
+    this.#cluster.markChart(describeBlank(row));
+    this.#write(row, undefined);
+  }
+
   /** The operators' remedy: hold the tasks back, and release them in small groups. */
   throttle(groupSize: number, everyMs: number): void {
     const cluster = this.#cluster;
@@ -194,8 +207,10 @@ export class Region {
 
   #write(row: number, quota: number | undefined): void {
     const cluster = this.#cluster;
-    // Decisions are compared with the intended quota, and a blank is never intended.
-    if (quota !== undefined) this.#quotas[row] = quota;
+    const before = this.#policies[row] ?? { quota: QUOTA };
+    const change = quota === undefined ? {} : { quota, changedAtMs: cluster.nowMs };
+    const missedBy = new Set(this.#starting);
+    this.#policies[row] = { ...before, ...change, isBlank: quota === undefined, missedBy };
     cluster.invoke(STORE, 'write', row, ...(quota === undefined ? [] : [quota]));
     for (const task of this.tasks) {
       cluster.after(cluster.draw.real(0, PROPAGATION_MS), () => {
@@ -205,7 +220,9 @@ export class Region {
   }
 
   #onEmit(...[node, name, value]: Emitted<ServiceControlContract>): void {
-    if (name === 'judged') this.#decisions.set(node, value);
+    const atMs = this.#cluster.nowMs;
+    if (name === 'judged')
+      this.#misjudgements.set(node, misjudgementsOf(node, value, this.#policies, atMs));
     else if (name === 'starting') this.#starting.add(node);
     else if (name === 'up') {
       this.#down.delete(node);
@@ -214,7 +231,14 @@ export class Region {
     } else if (name === 'down') {
       this.#down.add(node);
       this.#starting.delete(node);
-      this.#decisions.delete(node);
+      const hasJudged = this.#misjudgements.delete(node);
+      for (const { missedBy } of this.#policies) missedBy.delete(node);
+      if (value.reason === 'crashed' && !this.#isKilling)
+        this.#firstOwnCrash ??= {
+          task: node,
+          atMs,
+          hasJustStarted: !hasJudged && this.#successfulStarts > 0,
+        };
       if (value.reason === 'crashed') this.#crashes++;
       else this.#timedOutStarts++;
     }

@@ -43,7 +43,7 @@ function expectDown(
   const count = Math.round(region.servingShare * region.tasks.length);
   cluster.expect(region.servingShare <= DOWN_SHARE, {
     ruleId,
-    rule: `${rule}: at most ${percent(DOWN_SHARE)} of the tasks serve (handout, Part R)`,
+    rule: `The goal: ${rule}: at most ${percent(DOWN_SHARE)} of the tasks serve (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${count} of ${region.tasks.length} tasks serve; ${region.crashes} crashes and ${region.timedOutStarts} starts that were too slow so far`,
     lookAt: 'how many tasks must start at the same time before none of them is ready in 30 s?',
   });
@@ -54,7 +54,7 @@ export function staysDown(cluster: Cluster<ServiceControlContract>): void {
   const { workedMs, successfulStarts, timedOutStarts } = region;
   const beganAtMs = cluster.nowMs;
   for (let second = 0; second < 180; second++) {
-    expectDown(cluster, region, 'comes-back', 'The region stays down for three minutes');
+    expectDown(cluster, region, 'comes-back', 'the region stays down for three minutes');
     cluster.run(1000);
   }
   const utilisation = (region.workedMs - workedMs) / (region.cpus * (cluster.nowMs - beganAtMs));
@@ -64,13 +64,13 @@ export function staysDown(cluster: Cluster<ServiceControlContract>): void {
   );
   cluster.expect(region.otherCause === undefined && region.crashes >= region.tasks.length, {
     ruleId: 'other-cause',
-    rule: 'It was a policy that crashed all tasks (handout, Part R)',
+    rule: 'The goal: it was a policy that crashed all tasks (handout, The contract)',
     evidence: `the region stays down, but ${region.otherCause ?? `only ${region.crashes} tasks crashed`}`,
     lookAt: 'which data does every task read, and what does it do with it?',
   });
   cluster.expect(utilisation >= 0.95 && killedStarts >= 5 * region.tasks.length, {
     ruleId: 'no-herd',
-    rule: 'The datastore is busy all the time, with starts that are killed before they end (handout, Part R)',
+    rule: 'The goal: the datastore is busy all the time, with starts that are killed before they end (handout, The contract)',
     evidence: `its CPUs are ${percent(utilisation)} busy; ${killedStarts} starts were too slow in three minutes`,
     lookAt: 'what is a read worth to a task that is killed before its last one?',
   });
@@ -79,12 +79,12 @@ export function staysDown(cluster: Cluster<ServiceControlContract>): void {
 /** The operators' remedy: start fewer tasks at a time. */
 export function throttled(cluster: Cluster<ServiceControlContract>): void {
   const region = runTrigger(cluster);
-  expectDown(cluster, region, 'comes-back', 'The region is down before it is throttled');
+  expectDown(cluster, region, 'comes-back', 'the region is down before it is throttled');
   region.throttle(5, 10_000);
   cluster.run(60_000 + region.tasks.length * 2000 + 60_000);
   cluster.expect(region.servingShare >= 0.95, {
     ruleId: 'no-way-back',
-    rule: 'Started in small groups, the tasks come back (handout, Part R)',
+    rule: 'The goal: started in small groups, the tasks come back (handout, The contract)',
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${percent(region.servingShare)} of the tasks serve`,
     lookAt: 'what is still wrong with the data when the tasks are let go?',
   });

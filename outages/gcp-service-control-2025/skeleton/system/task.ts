@@ -4,7 +4,7 @@
  */
 import { RpcError, sleep } from 'faultlab/node';
 import { Check } from '../check.ts';
-import type { Policy, Region, Settings, TaskContext } from '../contract.ts';
+import type { Policy, Settings, TaskContext } from '../contract.ts';
 import { Start } from '../start.ts';
 
 const READ = { timeoutMs: 120_000 };
@@ -13,7 +13,7 @@ const ASK = { timeoutMs: 5000 };
 const HEALTHY_MS = 60_000;
 const JUDGE_EVERY_MS = 5000;
 
-export class Task implements Region {
+export class Task {
   readonly #node: TaskContext;
   readonly #store: string;
   readonly #start: Start;
@@ -26,7 +26,7 @@ export class Task implements Region {
   constructor(node: TaskContext) {
     this.#node = node;
     this.#store = node.peers[0] as string;
-    this.#start = new Start(this);
+    this.#start = new Start({ mayStart: () => node.call(this.#store, 'mayStart', {}, ASK) });
   }
 
   /** Called by the grader: the run begins, with all tasks up. */
@@ -49,10 +49,6 @@ export class Task implements Region {
   /** Called by the grader: the process is killed. */
   kill(): void {
     this.#fail(this.#incarnation, 'crashed');
-  }
-
-  mayStart(): Promise<boolean> {
-    return this.#node.call(this.#store, 'mayStart', {}, ASK);
   }
 
   #fail(incarnation: number, reason: 'crashed' | 'too-slow'): void {

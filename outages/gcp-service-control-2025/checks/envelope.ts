@@ -1,0 +1,62 @@
+/** The regions, the policies and the crashes that a repair must withstand. */
+import type { Envelope } from 'faultlab';
+import type { Disturbance, Write } from './episodes.ts';
+import { PROBES, QUOTA } from './policies.ts';
+import { RECOVERY_MS } from './recovery.ts';
+import { DEFAULT_SETTINGS } from './region.ts';
+
+/** Each region has its own limit for a crash of all tasks. */
+export const USUAL = {
+  nodes: { t: 100, d: 1 },
+  settings: DEFAULT_SETTINGS,
+  withinMs: RECOVERY_MS.ofAll,
+};
+export const LARGE = { ...USUAL, nodes: { t: 250, d: 1 }, withinMs: 320_000 };
+export const SLOW = { ...USUAL, settings: { ...DEFAULT_SETTINGS, readMs: 400 }, withinMs: 300_000 };
+
+/** The regions of the envelope, in the order of its sizes. */
+export const REGIONS = [USUAL, SLOW, USUAL, LARGE, USUAL] as const;
+
+export const ALL_TASKS = LARGE.nodes.t;
+
+type Inputs = Write & {
+  readonly tasks: number;
+  readonly disturbance: Disturbance;
+  readonly afterMs: number;
+};
+
+export const ENVELOPE: Envelope<Inputs> = {
+  sizes: [USUAL.nodes, ...REGIONS.slice(1).map(({ nodes }) => nodes)],
+  roles: { t: 'task', d: 'datastore' },
+  // A task crashes inside its node, and the limits count from each event. So events are inputs.
+  faults: {},
+  longestFaultMs: 300_000,
+  inputs: {
+    row: [0, 6, 7, 19],
+    quota: [
+      'blank',
+      'blank',
+      'blank',
+      0,
+      PROBES.within,
+      PROBES.within + 1,
+      QUOTA,
+      PROBES.beyond,
+      5000,
+    ],
+    tasks: [1, 10, 40, ALL_TASKS, ALL_TASKS],
+    disturbance: [
+      'tasks are lost while they start',
+      'or while they wait',
+      'those that are back or starting crash again',
+      'the datastore is silent for 20 s',
+      'or for 300 s',
+    ],
+    afterMs: [0, 3000, 20_000, 60_000],
+  },
+  inputLabels: {
+    quota: 'In part F it writes policies, and several may be blank at once. Some quotas',
+    tasks: 'It crashes tasks, again and again. Tasks at a time',
+    disturbance: 'In the usual region, one thing may disturb their return',
+  },
+};

@@ -1,0 +1,114 @@
+/**
+ * The rules of part F about policies. They are watched for the whole run, so that they hold
+ * whatever a scenario does to the region.
+ */
+import type { Cluster } from 'faultlab';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import type { Settings } from '../contract.ts';
+import { FOLLOWED_WITHIN_MS, type Misjudgement, PROBES, QUOTA } from './policies.ts';
+import { DEFAULT_SETTINGS, Region } from './region.ts';
+import type { ServiceControlContract } from './types.ts';
+
+const CORRECT_SHARE_MIN = 0.94;
+const SAMPLE_MS = 1000;
+
+type RegionCluster = Cluster<ServiceControlContract>;
+
+/** The region of this run. The first call sets it up, and begins to watch it. */
+export function watchedRegion(
+  cluster: RegionCluster,
+  settings: Settings = DEFAULT_SETTINGS,
+): Region {
+  return cluster.state('region', () => {
+    const region = new Region(cluster, settings);
+    const sample = () => {
+      const { misjudgements } = region;
+      expectNoCrash(cluster, region);
+      expectMostRight(cluster, region, misjudgements);
+      expectChangesFollowed(cluster, misjudgements);
+      expectNoLockout(cluster, misjudgements);
+      cluster.after(SAMPLE_MS, sample);
+    };
+    sample();
+    return region;
+  });
+}
+
+function describe({ task, row, policy, usedThisMinute, hasPassed }: Misjudgement): string {
+  const verdict = hasPassed ? 'lets pass' : 'blocks';
+  const state = policy.isBlank ? 'is blank, and was meant to have' : 'has';
+  return `${task} ${verdict} a request with usedThisMinute ${usedThisMinute} under policy-${row}, which ${state} a quota of ${policy.quota}`;
+}
+
+function expectNoCrash(cluster: RegionCluster, region: Region): void {
+  const crash = region.firstOwnCrash;
+  if (crash === undefined) return;
+  const blanks = region.blankRows.map((row) => `policy-${row}`).join(', ') || 'no policy';
+  cluster.fail({
+    kind: 'safety',
+    ruleId: 'crash',
+    rule: 'No policy crashes a task (handout, The contract)',
+    evidence: `\`Check\` threw on ${crash.task} at ${formatRoundedSeconds(crash.atMs)}; without a quota: ${blanks}`,
+    lookAt: crash.hasJustStarted
+      ? 'the task had just started: who checks the policies that it reads then?'
+      : 'which field does the code rely on, and who has promised that it is there?',
+  });
+}
+
+/** Several blank policies are together allowed as much harm as one. */
+function expectMostRight(
+  cluster: RegionCluster,
+  region: Region,
+  misjudgements: readonly Misjudgement[],
+): void {
+  if (misjudgements.length === 0) return;
+  const [firstBlank] = region.blankRows;
+  const counted = misjudgements.filter(({ row, policy }) =>
+    policy.isBlank ? row === firstBlank : policy.changedAtMs === undefined,
+  );
+  const share = 1 - counted.length / region.judgementCount;
+  const example = counted.find(({ policy }) => !policy.isBlank);
+  if (share >= CORRECT_SHARE_MIN || example === undefined) return;
+  cluster.fail({
+    kind: 'safety',
+    ruleId: 'wrong-judgements',
+    rule: `Even while a policy is blank, ${percent(CORRECT_SHARE_MIN)} of the judgements are right (handout, The contract)`,
+    evidence: `${percent(share)} of the judgements of the tasks that serve follow the policies as they were meant; ${describe(example)}`,
+    lookAt:
+      firstBlank === undefined
+        ? 'no policy is blank now: what does `allows` compare?'
+        : 'how many policies does your task give up on because one makes no sense?',
+  });
+}
+
+function expectChangesFollowed(cluster: RegionCluster, misjudgements: readonly Misjudgement[]) {
+  const wrong = misjudgements.find(
+    ({ policy }) => !policy.isBlank && policy.changedAtMs !== undefined,
+  );
+  if (wrong === undefined) return;
+  const { policy, usedThisMinute } = wrong;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'old-policy',
+    rule: `A policy that is changed is followed within ${formatRoundedSeconds(FOLLOWED_WITHIN_MS)} (handout, The contract)`,
+    evidence: `${describe(wrong)} since ${formatRoundedSeconds(policy.changedAtMs ?? 0)}`,
+    lookAt:
+      Math.abs(usedThisMinute - policy.quota) <= 1
+        ? 'did `update` take this quota, and is the request the last one within it, or the first beyond?'
+        : 'this change makes sense: why does the task not judge by it?',
+  });
+}
+
+function expectNoLockout(cluster: RegionCluster, misjudgements: readonly Misjudgement[]): void {
+  const lockout = misjudgements.find(
+    ({ usedThisMinute, policy }) => usedThisMinute === PROBES.within && policy.quota >= QUOTA,
+  );
+  if (lockout === undefined) return;
+  cluster.fail({
+    kind: 'safety',
+    ruleId: 'locked-out',
+    rule: 'A request far within its quota passes, on every task that serves (handout, The contract)',
+    evidence: describe(lockout),
+    lookAt: 'what does a task know of a policy that is blank, and whom does its guess harm?',
+  });
+}

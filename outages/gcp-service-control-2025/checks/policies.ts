@@ -1,0 +1,49 @@
+/** What each policy is meant to be, and so how a task must judge requests under it. */
+import type { TaskOutputs } from '../contract.ts';
+
+export const QUOTA = 100;
+/** A task must follow a policy this long after it was written. */
+export const FOLLOWED_WITHIN_MS = 30_000;
+
+/** The usage of the two probe requests under each policy, as `system/task.ts` sends them. */
+export const PROBES = { within: 10, beyond: 1000 } as const;
+
+export interface IntendedPolicy {
+  /** The last quota that was written. A blank is never intended. */
+  readonly quota: number;
+  readonly isBlank: boolean;
+  /** When that quota was written; undefined for the one that the run began with. */
+  readonly changedAtMs?: number;
+  /** Tasks that were starting at the last write. They may have read the row before, and are not told. */
+  readonly missedBy: Set<string>;
+}
+
+/** A probe request that was judged otherwise than its policy intends. */
+export interface Misjudgement {
+  readonly task: string;
+  readonly row: number;
+  readonly policy: IntendedPolicy;
+  readonly usedThisMinute: number;
+  readonly hasPassed: boolean;
+}
+
+/** At most one for each row. A policy that the task cannot know yet is left out. */
+export function misjudgementsOf(
+  task: string,
+  judged: TaskOutputs['judged'],
+  policies: readonly IntendedPolicy[],
+  nowMs: number,
+): Misjudgement[] {
+  const found: Misjudgement[] = [];
+  for (const [row, policy] of policies.entries()) {
+    const isRight = (probe: keyof typeof PROBES) =>
+      judged[probe][row] === PROBES[probe] < policy.quota;
+    const probe = !isRight('within') ? 'within' : !isRight('beyond') ? 'beyond' : undefined;
+    if (probe === undefined || policy.missedBy.has(task)) continue;
+    if (policy.changedAtMs !== undefined && nowMs < policy.changedAtMs + FOLLOWED_WITHIN_MS)
+      continue;
+    const hasPassed = Boolean(judged[probe][row]);
+    found.push({ task, row, policy, usedThisMinute: PROBES[probe], hasPassed });
+  }
+  return found;
+}

@@ -1,0 +1,50 @@
+/** The rules of part F about how soon tasks come back. */
+import type { Cluster } from 'faultlab';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import { lastAdmissions, lastCallsOfTask } from '../feedback/evidence.ts';
+import { watchedRegion } from './judgements.ts';
+import type { ServiceControlContract } from './types.ts';
+
+const RECOVERED_SHARE = 0.95;
+
+/** How soon tasks must be back in the usual region. */
+export const RECOVERY_MS = { alone: 30_000, ofTen: 140_000, ofAll: 180_000, disturbed: 220_000 };
+
+export function expectRecovery(cluster: Cluster<ServiceControlContract>, withinMs: number): void {
+  const region = watchedRegion(cluster);
+  const beganAtMs = cluster.nowMs;
+  const { successfulStarts, timedOutStarts, workedMs } = region;
+  const hasRecovered = cluster.runUntil(() => region.servingShare >= RECOVERED_SHARE, withinMs);
+  const utilisation = (region.workedMs - workedMs) / (region.cpus * withinMs);
+  if (!hasRecovered)
+    cluster.fail({
+      kind: 'liveness',
+      ruleId: 'herd',
+      rule: `${percent(RECOVERED_SHARE)} of the tasks serve again within ${formatRoundedSeconds(withinMs)} (handout, The contract)`,
+      evidence: `after ${formatRoundedSeconds(withinMs)} ${percent(region.servingShare)} of ${region.tasks.length} tasks serve; ${region.successfulStarts - successfulStarts} starts ended well, ${region.timedOutStarts - timedOutStarts} were killed because they took too long; the datastore was ${percent(utilisation)} busy`,
+      lookAt:
+        region.timedOutStarts > timedOutStarts
+          ? 'how many tasks read at the same time, and how long does a start take then?'
+          : 'the datastore has time to spare: do the tasks that wait still ask, and who holds the places?',
+      picture: lastAdmissions(cluster, region),
+    });
+  cluster.reportMetric(
+    `back after ${formatRoundedSeconds(cluster.nowMs - beganAtMs)}, ${region.timedOutStarts - timedOutStarts} starts in vain`,
+  );
+}
+
+/** Kills one task of a region that is well, and checks that it is back soon. */
+export function crashAlone(cluster: Cluster<ServiceControlContract>, task: string): void {
+  const region = watchedRegion(cluster);
+  const killedAtMs = cluster.nowMs;
+  region.restart([task]);
+  if (cluster.runUntil(() => region.isServing(task), RECOVERY_MS.alone)) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'slow-start',
+    rule: 'A task that crashes alone serves again within 30 s (handout, The contract)',
+    evidence: `${task} was killed at ${formatRoundedSeconds(killedAtMs)}, and does not serve 30 s later`,
+    lookAt: 'what does a task that starts alone wait for?',
+    picture: lastCallsOfTask(cluster, task),
+  });
+}

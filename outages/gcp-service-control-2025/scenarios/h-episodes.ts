@@ -1,0 +1,47 @@
+/**
+ * The hunt: random writes and crashes in each region of the envelope. They must follow each other,
+ * so the plan is a list of them and does not come from `swarm()`.
+ */
+import { type Draw, type Hunt, planned } from 'faultlab';
+import { caseOf } from '../../../labs/kit/cases.ts';
+import { ENVELOPE, REGIONS, USUAL } from '../checks/envelope.ts';
+import { type Crash, crash, JUDGED_WITHIN_MS, type Write, write } from '../checks/episodes.ts';
+import { watchedRegion } from '../checks/judgements.ts';
+import type { ServiceControlContract } from '../checks/types.ts';
+
+const EPISODES_MAX = 6;
+const { inputs } = ENVELOPE;
+
+const drawWrite = (draw: Draw): Write => ({
+  row: draw.pick(inputs.row),
+  quota: draw.pick(inputs.quota),
+});
+
+function drawCrash(draw: Draw, region: typeof USUAL): Crash {
+  const undisturbed = { tasks: draw.pick(inputs.tasks), withinMs: region.withinMs };
+  if (region !== USUAL || draw.chance(0.4)) return undisturbed;
+  const disturbance = { what: draw.pick(inputs.disturbance), afterMs: draw.pick(inputs.afterMs) };
+  return { ...undisturbed, disturbance };
+}
+
+export const hunts: readonly Hunt<ServiceControlContract>[] = [
+  {
+    id: 'H1',
+    title: 'the contract holds in any series of writes and crashes',
+    needs: ['F'],
+    lookAt: 'what is left over from one write or crash when the next one comes?',
+    nodes: USUAL.nodes,
+    sizes: ENVELOPE.sizes,
+    envelope: ENVELOPE,
+    prepare: (cluster) => void watchedRegion(cluster, caseOf(cluster, REGIONS).settings),
+    // An episode lets time pass, and the next step begins when it is over.
+    ...planned({ write, crash }, (draw, _ids, seed) =>
+      Array.from({ length: draw.int(2, EPISODES_MAX) }, () =>
+        draw.chance(0.6)
+          ? { atMs: 0, do: 'write', ...drawWrite(draw) }
+          : { atMs: 0, do: 'crash', ...drawCrash(draw, caseOf({ seed }, REGIONS)) },
+      ),
+    ),
+    run: (cluster) => cluster.run(JUDGED_WITHIN_MS),
+  },
+];
