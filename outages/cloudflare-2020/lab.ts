@@ -3,7 +3,10 @@
  * without end.
  */
 import { defineOutage } from 'faultlab';
-import { LONG_RUN_SEEDS, SEEDS } from './checks/seeds.ts';
+import { seedsFor } from '../../labs/kit/cases.ts';
+import { CLAUSES } from './checks/clauses.ts';
+import { ENVELOPE, NODES } from './checks/envelope.ts';
+import { CHANCE_SEEDS, LONG_RUN_SEEDS, SEEDS } from './checks/seeds.ts';
 import type { PartialPartitionContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -22,9 +25,9 @@ import {
   threeDeadLinks,
   twoBarelyConnected,
 } from './scenarios/f-fix.ts';
+import { everyLossOfMajority, everyShape, longFaults, SHAPE_GROUPS } from './scenarios/f-shapes.ts';
+import { hunts } from './scenarios/h-episodes.ts';
 import { everyLinkCounts, nobodyLeadsForLong } from './scenarios/r-reproduce.ts';
-
-const NODES = { n: 5, d: 2, r: 0 };
 
 export default defineOutage<PartialPartitionContract>({
   slug: 'cloudflare-2020',
@@ -47,6 +50,9 @@ export default defineOutage<PartialPartitionContract>({
   peers: { n: ['n'], d: ['n'], r: ['r'], o: [] },
   outputFormatters,
   diagnose,
+  clauses: CLAUSES,
+  envelope: ENVELOPE,
+  hunts,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -73,7 +79,7 @@ export default defineOutage<PartialPartitionContract>({
     {
       id: 'F1',
       title: 'with three dead links the leader stays leader',
-      points: 5,
+      points: 4,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who deposed the leader, and what did that member know of it?',
@@ -82,7 +88,7 @@ export default defineOutage<PartialPartitionContract>({
     {
       id: 'F2',
       title: 'the leader stays leader when two members reach only one other each',
-      points: 5,
+      points: 4,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'through whom does a member that hears nobody depose the leader?',
@@ -91,16 +97,16 @@ export default defineOutage<PartialPartitionContract>({
     {
       id: 'F3',
       title: 'when one member alone reaches a majority, it leads soon',
-      points: 6,
+      points: 5,
       nodes: NODES,
-      seeds: SEEDS,
+      seeds: CHANCE_SEEDS,
       lookAt: 'who could win an election now, and what keeps it from trying?',
       run: starTopology,
     },
     {
       id: 'F4',
       title: 'a leader that is heard and hears nothing is replaced',
-      points: 6,
+      points: 5,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does a leader know that its followers do not?',
@@ -109,16 +115,16 @@ export default defineOutage<PartialPartitionContract>({
     {
       id: 'F5',
       title: 'a leader that dies is replaced, and so is the next one',
-      points: 6,
+      points: 5,
       nodes: NODES,
-      seeds: SEEDS,
+      seeds: CHANCE_SEEDS,
       lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
       run: leadersDie,
     },
     {
       id: 'F6',
       title: 'lost messages are no reason for an election',
-      points: 4,
+      points: 3,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'how many lost messages make a leader give up?',
@@ -127,7 +133,7 @@ export default defineOutage<PartialPartitionContract>({
     {
       id: 'F7',
       title: 'dead links are no reason for an election when nothing is written',
-      points: 4,
+      points: 3,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what protects the leader when nobody has a newer log?',
@@ -136,7 +142,7 @@ export default defineOutage<PartialPartitionContract>({
     {
       id: 'F8',
       title: 'your own Raft keeps its leader, too',
-      points: 5,
+      points: 4,
       nodes: { ...NODES, r: 5 },
       seeds: LONG_RUN_SEEDS,
       lookAt: 'what have you built in part E of the Raft lab that was missing here?',
@@ -147,7 +153,7 @@ export default defineOutage<PartialPartitionContract>({
       title: 'a leader that only two others hear stays leader',
       points: 3,
       nodes: NODES,
-      seeds: SEEDS,
+      seeds: CHANCE_SEEDS,
       lookAt: 'who counts for a majority, and who does not?',
       run: bareMajority,
     },
@@ -165,7 +171,7 @@ export default defineOutage<PartialPartitionContract>({
       title: 'three members elect a leader when the longest of their logs is outdated',
       points: 2,
       nodes: NODES,
-      seeds: SEEDS,
+      seeds: CHANCE_SEEDS,
       lookAt: 'does a member that is asked compare logs as it does in a vote?',
       run: longestLogIsOld,
     },
@@ -174,9 +180,37 @@ export default defineOutage<PartialPartitionContract>({
       title: 'a candidate that has lost its election does not disturb the next leader',
       points: 2,
       nodes: NODES,
-      seeds: SEEDS,
+      seeds: CHANCE_SEEDS,
       lookAt: 'for how many elections is the consent of a majority good?',
       run: failedCandidate,
+    },
+    {
+      id: 'F13',
+      title: 'the leader stays under every pattern of dead links that leaves it a majority',
+      points: 3,
+      nodes: NODES,
+      seeds: seedsFor(SHAPE_GROUPS),
+      lookAt: 'who hears whom in this pattern, and what is left over from the one before?',
+      run: everyShape,
+    },
+    {
+      id: 'F14',
+      title: 'one leader after another loses its majority, in one way or another, and is replaced',
+      points: 3,
+      nodes: NODES,
+      seeds: SEEDS,
+      lookAt: 'what shows a leader that it has a majority, and does that work a second time?',
+      run: everyLossOfMajority,
+    },
+    {
+      id: 'F15',
+      title:
+        'a member that hears no leader for six minutes disturbs nobody, and can lead afterwards',
+      points: 2,
+      nodes: NODES,
+      seeds: SEEDS,
+      lookAt: 'what does a member conclude from many failures in a row?',
+      run: longFaults,
     },
   ],
 });

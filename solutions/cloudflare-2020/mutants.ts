@@ -38,6 +38,9 @@ const FIELD_DECLARATION = 'readonly #self: Self;';
 const COUNT_VOTE = 'if (wouldVote === true) votes++;';
 const VOTES = 'let votes = 1;';
 
+const edit = (find: string, replace: string) => ({ file: 'election.ts', find, replace });
+const withField = (field: string) => edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n${field}`);
+
 export default defineMutants([
   mutateTrigger('one-link', {
     bug: 'One link is dead: somebody else is elected, whom all hear.',
@@ -340,4 +343,76 @@ export default defineMutants([
     find: TIMEOUT,
     replace: '= [1500, 1500];',
   }),
+  mutate('waits-for-a-first-leader', {
+    bug: 'A member that has never heard a leader takes itself for cut off, and would not vote.',
+    killedBy: 'F1',
+    find: WOULD_VOTE,
+    replace: `if (this.#self.leaderSilentMs === Infinity) return false;\n${WOULD_VOTE}`,
+  }),
+  {
+    name: 'returns-with-a-high-term',
+    bug: 'Nobody asks first, so a member that returns deposes the leader, and long timeouts make that costly.',
+    killedBy: 'F1',
+    edit: [asShipped, sticky, timeouts('[4000, 6000]')],
+  },
+  {
+    name: 'own-raft-never-resigns',
+    bug: 'The store is repaired, but the leader of the own Raft never resigns.',
+    killedBy: 'F8',
+    edit: [
+      {
+        file: '../raft/raft.ts',
+        find: 'const QUORUM_MS = 500;',
+        replace: 'const QUORUM_MS = 1e9;',
+      },
+    ],
+  },
+  {
+    name: 'silent-peers-stay-silent',
+    bug: 'A leader stops counting a member that was silent for eight seconds, even after its return.',
+    killedBy: 'F13',
+    edit: [
+      withField('readonly #dead = new Set<string>();'),
+      edit(
+        RESIGN,
+        'for (const peer of peers) if (this.#self.answeredAgoMs(peer) > 8000) this.#dead.add(peer);\nif (answering.filter((peer) => !this.#dead.has(peer)).length + 1 >= majority) return;\nthis.#dead.clear();\nthis.#self.resign();',
+      ),
+    ],
+  },
+  {
+    name: 'resigns-once',
+    bug: 'A flag keeps a leader from resigning twice, and is never cleared.',
+    killedBy: 'F14',
+    edit: [
+      withField('#hasResigned = false;'),
+      edit(
+        RESIGN,
+        'if (answering.length + 1 >= majority || this.#hasResigned) return;\nthis.#hasResigned = true;\nthis.#self.resign();',
+      ),
+    ],
+  },
+  {
+    name: 'campaigns-in-the-end',
+    bug: 'After fifty rounds of asking in vain, a member campaigns anyway.',
+    killedBy: 'F15',
+    edit: [
+      withField('#rounds = 0;'),
+      edit(
+        VOTES,
+        `if (this.#self.leaderSilentMs < 2500) this.#rounds = 0;\nif (++this.#rounds > 50) return this.#self.campaign();\n${VOTES}`,
+      ),
+    ],
+  },
+  {
+    name: 'retires-after-two-minutes',
+    bug: 'A member that has heard no leader for two minutes takes itself for removed, for good.',
+    killedBy: 'F15',
+    edit: [
+      withField('#isRemoved = false;'),
+      edit(
+        VOTES,
+        `this.#isRemoved ||= term > 0 && Number.isFinite(this.#self.leaderSilentMs) && this.#self.leaderSilentMs > 120_000;\nif (this.#isRemoved) return;\n${VOTES}`,
+      ),
+    ],
+  },
 ]);

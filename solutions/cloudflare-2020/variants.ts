@@ -10,6 +10,7 @@ const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(questio
 
 const FIELD_DECLARATION = 'readonly #self: Self;';
 const RESIGN = 'if (answering.length + 1 < majority) this.#self.resign();';
+const COUNT_VOTE = 'if (wouldVote === true) votes++;';
 const TIMEOUT = '= [1000, 2000];';
 
 const variants: readonly Variant[] = [
@@ -59,6 +60,28 @@ const variants: readonly Variant[] = [
         replace: 'return !this.#hearsLeader();\n}\nonHeartbeat',
       },
       { file: 'election.ts', find: RESIGN, replace: `if (++this.#beats % 10 === 0) ${RESIGN}` },
+    ],
+  },
+  {
+    name: 'strict',
+    what: 'The reference, but it throws when a member breaks a promise of contract.ts.',
+    edit: [
+      edit(
+        CAMPAIGN,
+        `if (this.#self.isLeader) throw new Error('a timeout on a leader');
+        if (this.#self.leaderSilentMs < 999) throw new Error('a timeout despite a leader');
+        ${CAMPAIGN}`,
+      ),
+      edit(
+        RESIGN,
+        `if (!this.#self.isLeader) throw new Error('a heartbeat on a follower');
+        if (!peers.map(this.#self.answeredAgoMs).every(Number.isFinite)) throw new Error('no age');
+        ${RESIGN}`,
+      ),
+      edit(
+        COUNT_VOTE,
+        `if (typeof (wouldVote ?? true) !== 'boolean') throw new Error('not my answer');\n${COUNT_VOTE}`,
+      ),
     ],
   },
   {

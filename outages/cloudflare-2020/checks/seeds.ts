@@ -5,3 +5,6 @@ export const SEEDS = { test: 2, grade: 5 };
 
 /** The seed counts for the two scenarios whose runs take longest. */
 export const LONG_RUN_SEEDS = { test: 1, grade: 5 };
+
+/** The seed counts for scenarios in which a bug shows only if a certain member times out first. */
+export const CHANCE_SEEDS = { test: 5, grade: 5 };

@@ -7,6 +7,8 @@ import type { Disturbance } from '../contract.ts';
 import type { PartialPartitionContract } from './types.ts';
 
 const REPORT_EVERY_MS = 200;
+const GOOD_LINK = { typicalMs: 2, dropChance: 0 };
+const LOSSY_LINK = { typicalMs: 20, dropChance: 0.2 };
 
 interface Election {
   readonly name: string;
@@ -26,6 +28,7 @@ export type Link = readonly [number, number];
 
 export class Store {
   readonly members: readonly string[];
+  readonly hasReports: boolean;
   readonly #cluster: Cluster<PartialPartitionContract>;
   readonly #databases: readonly string[];
   readonly #elections: Election[] = [];
@@ -40,9 +43,10 @@ export class Store {
   /** With `reports: false` the databases write nothing. */
   constructor(cluster: Cluster<PartialPartitionContract>, { reports = true } = {}) {
     this.#cluster = cluster;
+    this.hasReports = reports;
     this.members = nodesOfKind(cluster, 'n');
     this.#databases = nodesOfKind(cluster, 'd');
-    cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
+    cluster.network({ minMs: 1, typicalMs: GOOD_LINK.typicalMs, tailChance: 0 });
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'written', unit: '/s', of: 'count', read: () => this.#writtenAtMs.length },
@@ -151,6 +155,27 @@ export class Store {
     this.#cluster.after(forMs, () => {
       for (const [a, b] of links) this.#healBothWays(`n${a}`, `n${b}`);
     });
+  }
+
+  /** Drops what the first member of each link sends to the second, for `forMs`. */
+  cutOneWay(links: readonly Link[], forMs: number): void {
+    const names = links.map(([a, b]) => `n${a}→n${b}`).join(', ');
+    this.#cluster.markChart(`dead in one direction: ${names}`);
+    for (const [a, b] of links) this.#cluster.cut(`n${a}`, `n${b}`);
+    this.#cluster.after(forMs, () => {
+      for (const [a, b] of links) this.#cluster.mend(`n${a}`, `n${b}`);
+    });
+  }
+
+  /** Makes all links between members slow and lossy for `forMs`. */
+  loseMessages(forMs: number): void {
+    const setAll = (profile: typeof GOOD_LINK) => {
+      for (const from of this.members)
+        for (const to of this.#others(from)) this.#cluster.network(profile, { from, to });
+    };
+    this.#cluster.markChart('one in five messages between members is lost');
+    setAll(LOSSY_LINK);
+    this.#cluster.after(forMs, () => setAll(GOOD_LINK));
   }
 
   /** Drops all messages from other members to this one. Its own messages still arrive. */

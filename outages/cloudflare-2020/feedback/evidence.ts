@@ -1,3 +1,4 @@
+/** Evidence and questions for the findings of part F. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import type { Store } from '../checks/store.ts';
 
@@ -14,4 +15,10 @@ export function describeElections(store: Store, fromMs: number): string {
   const { length } = store.electionsSince(fromMs);
   if (length === 0) return 'nobody was elected';
   return `${length} leader${length === 1 ? ' was' : 's were'} elected`;
+}
+
+export function askWhyNoSuccessor(store: Store, leader: string, fromMs: number): string {
+  return store.isStillLeader(leader, fromMs)
+    ? `${leader} still regards itself as the leader: when does it resign?`
+    : 'who could win an election now, does it ask, and who refuses it?';
 }

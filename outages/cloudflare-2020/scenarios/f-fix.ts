@@ -6,38 +6,29 @@
 import { type Cluster, nodesOfKind } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { without } from '../../../labs/kit/nodes.ts';
+import { loseMessages } from '../checks/episodes.ts';
+import {
+  AFTER_HEAL_MS,
+  CUT_MS,
+  expectHubLeads,
+  expectLeaderSurvives,
+  expectNewLeader,
+  expectNoElection,
+  membersLeaderFirst,
+  NEW_LEADER_MS,
+  NEW_LEADER_RULE,
+  STABLE_LEADER_MS,
+  startStore,
+  WARM_UP_MS,
+} from '../checks/leadership.ts';
 import { OwnRaft } from '../checks/own-raft.ts';
-import { type Link, Store } from '../checks/store.ts';
+import type { Link } from '../checks/store.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
-import { askWhyDeposed, describeElections } from '../feedback/evidence.ts';
+import { describeElections } from '../feedback/evidence.ts';
 
-const FIRST_LEADER_MS = 30_000;
-const WARM_UP_MS = 4000;
-const CUT_MS = 20_000;
-const AFTER_HEAL_MS = 8000;
-/** The time in which a member that can reach a majority must become the leader. */
-const NEW_LEADER_MS = 15_000;
-const STABLE_LEADER_MS = 12_000;
 /** The student's Raft has shorter timeouts, and gets half as long. */
 const OWN_RAFT_CUT_MS = 14_000;
 const FAILOVER_MS = 5000;
-const HEALTHY_PERCENT = 95;
-/**
- * The required share of writes is lower just after the links heal, which allows for one election.
- */
-const AFTER_HEAL_PERCENT = 60;
-const NEW_LEADER_RULE = `${formatRoundedSeconds(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The limits)`;
-const formatPercent = (value: number) => `${value.toFixed(0)} %`;
-
-/** The members by number: the leader first, the others in an order drawn by the seed. */
-function membersLeaderFirst(
-  cluster: Cluster<PartialPartitionContract>,
-  store: Store,
-): readonly [number, number, number, number, number] {
-  const leader = Number(store.leader.slice(1));
-  const others = cluster.draw.shuffle([1, 2, 3, 4, 5]).filter((n) => n !== leader);
-  return [leader, ...others] as [number, number, number, number, number];
-}
 
 /** Draws three links, so that every member is an endpoint of one or two of them. */
 function drawThreeLinks(cluster: Cluster<PartialPartitionContract>): readonly Link[] {
@@ -49,52 +40,6 @@ function drawThreeLinks(cluster: Cluster<PartialPartitionContract>): readonly Li
   ];
 }
 
-/** Starts the store and waits for a leader. F5 checks how soon an election has to succeed. */
-function startStore(
-  cluster: Cluster<PartialPartitionContract>,
-  options?: { reports: boolean },
-): Store {
-  const store = new Store(cluster, options);
-  const hasLeader = cluster.runUntil(() => store.elections.length > 0, FIRST_LEADER_MS);
-  cluster.expect(hasLeader, {
-    kind: 'liveness',
-    ruleId: 'no-leader',
-    rule: `${formatRoundedSeconds(FIRST_LEADER_MS)} after the start somebody leads (handout, The limits)`,
-    evidence: `nobody does, and the highest term is ${store.term}`,
-    lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
-  });
-  cluster.run(WARM_UP_MS);
-  return store;
-}
-
-/**
- * Cuts links that leave the leader a majority, and checks that it stays. This is the incident
- * itself, so every scenario begins or ends with it.
- */
-function expectLeaderSurvives(
-  cluster: Cluster<PartialPartitionContract>,
-  store: Store,
-  links: readonly Link[],
-  forMs = CUT_MS,
-): void {
-  const fromMs = cluster.nowMs;
-  store.cut(links, forMs);
-  cluster.run(forMs);
-  expectWritten(cluster, store, fromMs, 'dead-links', 'While a majority hears the leader');
-  expectNoElection(cluster, store, fromMs);
-  cluster.run(AFTER_HEAL_MS);
-  const after = store.writtenPercent(cluster.nowMs - AFTER_HEAL_MS);
-  cluster.expect(after >= AFTER_HEAL_PERCENT, {
-    kind: 'liveness',
-    ruleId: 'bad-return',
-    about: { sinceMs: cluster.nowMs - AFTER_HEAL_MS },
-    rule: `In the ${formatRoundedSeconds(AFTER_HEAL_MS)} after the switch has recovered, ${formatPercent(AFTER_HEAL_PERCENT)} of the reports or more are written (handout, The limits)`,
-    evidence: `from ${formatRoundedSeconds(cluster.nowMs - AFTER_HEAL_MS)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(after)}; ${describeElections(store, fromMs)}`,
-    lookAt:
-      'what did the members that were cut off do meanwhile, and what do the others make of it now?',
-  });
-}
-
 /** F1: the trigger of part R, with the members chosen by the seed. */
 export function threeDeadLinks(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
@@ -102,7 +47,7 @@ export function threeDeadLinks(cluster: Cluster<PartialPartitionContract>): void
   cluster.expect(store.promotions.length === 0, {
     kind: 'safety',
     ruleId: 'promoted',
-    rule: 'No database gets another primary while its own is well (handout, The limits)',
+    rule: 'No database gets another primary while its own is well (handout, The contract)',
     evidence: `the replica of ${store.promotions[0]?.name} was promoted at ${formatRoundedSeconds(store.promotions[0]?.atMs ?? 0)}`,
     lookAt: 'how much of what it reported was written?',
   });
@@ -135,46 +80,11 @@ export function starTopology(cluster: Cluster<PartialPartitionContract>): void {
   expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
 }
 
-function expectHubLeads(
-  cluster: Cluster<PartialPartitionContract>,
-  store: Store,
-  hub: number,
-): void {
-  const spokes = [1, 2, 3, 4, 5].filter((n) => n !== hub);
-  const links = spokes.flatMap((a) => spokes.filter((b) => a < b).map((b): Link => [a, b]));
-  store.cut(links, NEW_LEADER_MS + STABLE_LEADER_MS);
-  expectNewLeader(cluster, store, `only n${hub} reaches a majority`);
-}
-
 /** F4: the leader's messages arrive, but it receives none from other members. */
 export function deafLeader(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   store.cutInbound(store.leader);
   expectNewLeader(cluster, store, `${store.leader} hears nobody, and is heard`);
-}
-
-/** Checks that a member with a majority soon becomes the leader, and stays. */
-function expectNewLeader(
-  cluster: Cluster<PartialPartitionContract>,
-  store: Store,
-  situation: string,
-): void {
-  const before = store.leader;
-  cluster.run(NEW_LEADER_MS);
-  const fromMs = cluster.nowMs;
-  cluster.run(STABLE_LEADER_MS);
-  const written = store.writtenPercent(fromMs);
-  cluster.expect(written >= HEALTHY_PERCENT, {
-    kind: 'liveness',
-    ruleId: 'idle-leader',
-    about: { sinceMs: fromMs - NEW_LEADER_MS },
-    rule: NEW_LEADER_RULE,
-    evidence: `${situation}; ${before} led before. From ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${formatPercent(written)} of the reports were written; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
-    lookAt: store.isStillLeader(before, fromMs - NEW_LEADER_MS)
-      ? `${before} still regards itself as the leader: when does it resign?`
-      : 'who could win an election now, does it ask, and who refuses it?',
-  });
-  expectNoElection(cluster, store, fromMs);
 }
 
 /** F5: the leader crashes, and then so does its successor. */
@@ -190,7 +100,7 @@ export function leadersDie(cluster: Cluster<PartialPartitionContract>): void {
       kind: 'liveness',
       ruleId: 'slow-failover',
       about: { sinceMs: fromMs },
-      rule: `${formatRoundedSeconds(FAILOVER_MS)} after a leader has died, another one leads, as long as a majority is left (handout, The limits)`,
+      rule: `${formatRoundedSeconds(FAILOVER_MS)} after a leader has died, another one leads, as long as a majority is left (handout, The contract)`,
       evidence: `after ${formatRoundedSeconds(fromMs)} no report was written for ${formatRoundedSeconds(gapMs)}; ${5 - death} of 5 members are left; ${describeElections(store, fromMs)}`,
       lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
     });
@@ -201,15 +111,7 @@ export function leadersDie(cluster: Cluster<PartialPartitionContract>): void {
 export function lossyNetwork(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
-  cluster.markChart('one in five messages between members is lost');
-  for (const from of store.members) {
-    for (const to of store.members) {
-      if (from !== to) cluster.network({ typicalMs: 20, dropChance: 0.2 }, { from, to });
-    }
-  }
-  const fromMs = cluster.nowMs;
-  cluster.run(CUT_MS);
-  expectNoElection(cluster, store, fromMs);
+  loseMessages(cluster, { seconds: CUT_MS / 1000 });
 }
 
 /** F7: links are cut while there are no writes, so all logs stay equal. */
@@ -328,38 +230,4 @@ export function failedCandidate(cluster: Cluster<PartialPartitionContract>): voi
   cluster.mend(follower, candidate);
   cluster.run(STABLE_LEADER_MS);
   expectNoElection(cluster, store, fromMs);
-}
-
-function expectWritten(
-  cluster: Cluster<PartialPartitionContract>,
-  store: Store,
-  fromMs: number,
-  ruleId: string,
-  situation: string,
-): void {
-  const written = store.writtenPercent(fromMs);
-  cluster.expect(written >= HEALTHY_PERCENT, {
-    kind: 'liveness',
-    ruleId,
-    about: { sinceMs: fromMs },
-    rule: `${situation}, ${formatPercent(HEALTHY_PERCENT)} of the reports are written (handout, The limits)`,
-    evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(written)}; ${describeElections(store, fromMs)}`,
-    lookAt: askWhyDeposed(store, fromMs),
-  });
-}
-
-function expectNoElection(
-  cluster: Cluster<PartialPartitionContract>,
-  store: Store,
-  fromMs: number,
-): void {
-  const [first] = store.electionsSince(fromMs);
-  cluster.expect(first === undefined, {
-    kind: 'liveness',
-    ruleId: 'needless-election',
-    about: { sinceMs: fromMs },
-    rule: 'While a majority hears the leader, it leads (handout, The limits)',
-    evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${describeElections(store, fromMs)}; the first of them was ${first?.name} at ${formatRoundedSeconds(first?.atMs ?? 0)}, in term ${first?.term}`,
-    lookAt: askWhyDeposed(store, fromMs),
-  });
 }

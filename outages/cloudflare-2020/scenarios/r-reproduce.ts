@@ -55,7 +55,7 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
   const isLong = untilMs - fromMs >= OUTAGE_MIN_MS;
   cluster.expect(isLong && refused >= REFUSED_PERCENT, {
     ruleId: 'not-read-only',
-    rule: `For ${formatRoundedSeconds(OUTAGE_MIN_MS)} or longer, while all of the trigger holds, ${formatPercent(REFUSED_PERCENT)} of the reports or more are not written (handout, Part R)`,
+    rule: `The goal: for ${formatRoundedSeconds(OUTAGE_MIN_MS)} or longer, while all of the trigger holds, ${formatPercent(REFUSED_PERCENT)} of the reports or more are not written (handout, The contract)`,
     evidence: isLong
       ? `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(untilMs)} it was ${formatPercent(refused)}; ${describeElections(store, fromMs)}`
       : `all of it holds for ${formatRoundedSeconds(Math.max(0, untilMs - fromMs))} only`,
@@ -101,26 +101,26 @@ export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): 
   );
   cluster.expect(store.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'Some links carry nothing; every member runs, and each can still speak to another (handout, Part R)',
+    rule: 'The goal: some links carry nothing; every member runs, and each can still speak to another (handout, The contract)',
     evidence: `reports are not written, but ${store.otherCause}`,
     lookAt: 'what did the switch do, and what did it not do?',
   });
   const hub = [1, 2, 3, 4, 5].find((n) => events.every((event) => !touches(event, n)));
   cluster.expect(hub === undefined, {
     ruleId: 'somebody-reaches-all',
-    rule: 'Each member fails to reach at least one other (handout, Part R)',
+    rule: 'The goal: each member fails to reach at least one other (handout, The contract)',
     evidence: `n${hub} reaches all of them: chance has not elected it for ${formatRoundedSeconds(untilMs - fromMs)}, and once it does, it leads for good`,
     lookAt: 'whom would everybody hear?',
   });
   cluster.expect(lastLeaders >= ELECTIONS_MIN, {
     ruleId: 'leaders-stay',
-    rule: `In ${formatRoundedSeconds(OUTAGE_MIN_MS)} ${ELECTIONS_MIN} leaders or more are elected (handout, Part R)`,
+    rule: `The goal: in ${formatRoundedSeconds(OUTAGE_MIN_MS)} ${ELECTIONS_MIN} leaders or more are elected (handout, The contract)`,
     evidence: `in the last ${formatRoundedSeconds(OUTAGE_MIN_MS)} before ${formatRoundedSeconds(untilMs)} there were ${lastLeaders}`,
     lookAt: 'whom does the leader not reach, and what does that member do?',
   });
   cluster.expect(store.promotions.length === 2, {
     ruleId: 'nobody-promoted',
-    rule: 'Both databases get another primary, though theirs were well (handout, Part R)',
+    rule: 'The goal: both databases get another primary, though theirs were well (handout, The contract)',
     evidence: `${store.promotions.length === 0 ? 'none did' : `only ${store.promotions[0]?.name} did`}`,
     lookAt: 'how long must the store be of little use for that?',
   });
@@ -128,7 +128,7 @@ export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): 
   const written = store.writtenPercent(cluster.nowMs - RECOVERY_MS / 2);
   cluster.expect(written >= HEALTHY_PERCENT, {
     ruleId: 'not-over',
-    rule: `${formatRoundedSeconds(RECOVERY_MS)} after the switch has recovered, all reports are written again (handout, Part R)`,
+    rule: `The goal: ${formatRoundedSeconds(RECOVERY_MS)} after the switch has recovered, all reports are written again (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} it is ${formatPercent(written)}`,
     lookAt: 'what is still dead?',
   });
@@ -153,7 +153,7 @@ export function everyLinkCounts(cluster: Cluster<PartialPartitionContract>): voi
     const settles = settlesWithin(cluster, store, SETTLE_WITHIN_MS);
     cluster.expect(settles, {
       ruleId: 'superfluous',
-      rule: `With any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STABLE_LEADER_MS)} (handout, Part R)`,
+      rule: `The goal: with any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STABLE_LEADER_MS)} (handout, The contract)`,
       evidence: `without ${describeDisturbance(omitted)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
       lookAt: 'which of your dead links does nobody miss?',
     });

@@ -1,0 +1,76 @@
+/**
+ * An episode is one fault of the network, from a store with a stable leader to one with a stable
+ * leader. Episodes do not overlap, as the contract allows an election after each.
+ */
+import type { Cluster } from 'faultlab';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { askWhyNoSuccessor } from '../feedback/evidence.ts';
+import {
+  AFTER_HEAL_MS,
+  expectGoodReturn,
+  expectNoElection,
+  expectWritten,
+  membersLeaderFirst,
+  NEW_LEADER_MS,
+  NEW_LEADER_RULE,
+  STABLE_LEADER_MS,
+  storeOf,
+} from './leadership.ts';
+import { type LossOfMajority, SHAPES_WITHOUT_MAJORITY, type Shape } from './shapes.ts';
+import type { Link } from './store.ts';
+import type { PartialPartitionContract } from './types.ts';
+
+type StoreCluster = Cluster<PartialPartitionContract>;
+
+/** Cuts the links of a shape, with the followers in an order drawn by the seed. */
+function cutTo(cluster: StoreCluster, { dead, oneWay = [] }: Shape, forMs: number): void {
+  const store = storeOf(cluster);
+  const members = membersLeaderFirst(cluster, store);
+  const toMembers = ([a, b]: Link): Link => [members[a - 1] ?? a, members[b - 1] ?? b];
+  if (dead.length > 0) store.cut(dead.map(toMembers), forMs);
+  if (oneWay.length > 0) store.cutOneWay(oneWay.map(toMembers), forMs);
+}
+
+/** The shape must leave the leader a majority. */
+export function keepLeader(cluster: StoreCluster, fault: Shape & { readonly seconds: number }) {
+  const store = storeOf(cluster);
+  const fromMs = cluster.nowMs;
+  cutTo(cluster, fault, 1000 * fault.seconds);
+  cluster.run(1000 * fault.seconds);
+  if (store.hasReports) expectWritten(cluster, store, fromMs);
+  expectNoElection(cluster, store, fromMs);
+  if (store.hasReports) expectGoodReturn(cluster, store, fromMs);
+  else cluster.run(AFTER_HEAL_MS);
+}
+
+/**
+ * Judges by elections, not by reports: a member that does not hear the new leader sends the
+ * databases back to the old one, whatever the rules of elections are.
+ */
+export function replaceLeader(cluster: StoreCluster, { how }: { readonly how: LossOfMajority }) {
+  const store = storeOf(cluster);
+  const { leader } = store;
+  const cutAtMs = cluster.nowMs;
+  cutTo(cluster, SHAPES_WITHOUT_MAJORITY[how], NEW_LEADER_MS + STABLE_LEADER_MS);
+  cluster.run(NEW_LEADER_MS);
+  const fromMs = cluster.nowMs;
+  cluster.expect(store.leader !== leader, {
+    ruleId: 'idle-leader',
+    about: { sinceMs: cutAtMs },
+    rule: NEW_LEADER_RULE,
+    evidence: `since ${formatRoundedSeconds(cutAtMs)} the leader ${leader} ${how}; three members reach each other, and nobody was elected`,
+    lookAt: askWhyNoSuccessor(store, leader, cutAtMs),
+  });
+  cluster.run(STABLE_LEADER_MS);
+  expectNoElection(cluster, store, fromMs);
+  cluster.run(AFTER_HEAL_MS);
+}
+
+export function loseMessages(cluster: StoreCluster, { seconds }: { readonly seconds: number }) {
+  const store = storeOf(cluster);
+  const fromMs = cluster.nowMs;
+  store.loseMessages(1000 * seconds);
+  cluster.run(1000 * seconds);
+  expectNoElection(cluster, store, fromMs);
+  cluster.run(AFTER_HEAL_MS);
+}

@@ -1,0 +1,163 @@
+/** The rules of part F: when a leader must stay, when it must go, and what is written meanwhile. */
+import type { Cluster } from 'faultlab';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { askWhyDeposed, askWhyNoSuccessor, describeElections } from '../feedback/evidence.ts';
+import { type Link, Store } from './store.ts';
+import type { PartialPartitionContract } from './types.ts';
+
+const FIRST_LEADER_MS = 30_000;
+export const WARM_UP_MS = 4000;
+export const CUT_MS = 20_000;
+export const AFTER_HEAL_MS = 8000;
+/** The time in which a member that can reach a majority must become the leader. */
+export const NEW_LEADER_MS = 15_000;
+export const STABLE_LEADER_MS = 12_000;
+const HEALTHY_PERCENT = 95;
+/**
+ * The required share of writes is lower just after the links heal, which allows for one election.
+ */
+const AFTER_HEAL_PERCENT = 60;
+export const NEW_LEADER_RULE = `${formatRoundedSeconds(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The contract)`;
+const formatPercent = (value: number) => `${value.toFixed(0)} %`;
+
+/** The members by number: the leader first, the others in an order drawn by the seed. */
+export function membersLeaderFirst(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+): readonly [number, number, number, number, number] {
+  const leader = Number(store.leader.slice(1));
+  const others = cluster.draw.shuffle([1, 2, 3, 4, 5]).filter((n) => n !== leader);
+  return [leader, ...others] as [number, number, number, number, number];
+}
+
+/** The store of this run. The first call sets it up. */
+export function storeOf(
+  cluster: Cluster<PartialPartitionContract>,
+  options?: { reports: boolean },
+): Store {
+  return cluster.state('store', () => new Store(cluster, options));
+}
+
+/** Starts the store and waits for a leader. F5 checks how soon an election has to succeed. */
+export function startStore(
+  cluster: Cluster<PartialPartitionContract>,
+  options?: { reports: boolean },
+): Store {
+  const store = storeOf(cluster, options);
+  const hasLeader = cluster.runUntil(() => store.elections.length > 0, FIRST_LEADER_MS);
+  cluster.expect(hasLeader, {
+    kind: 'liveness',
+    ruleId: 'no-leader',
+    rule: `${formatRoundedSeconds(FIRST_LEADER_MS)} after the start somebody leads (handout, The contract)`,
+    evidence: `nobody does, and the highest term is ${store.term}`,
+    lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
+  });
+  cluster.run(WARM_UP_MS);
+  return store;
+}
+
+/**
+ * Cuts links that leave the leader a majority, and checks that it stays. This is the incident
+ * itself, so every scenario begins or ends with it.
+ */
+export function expectLeaderSurvives(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  links: readonly Link[],
+  forMs = CUT_MS,
+): void {
+  const fromMs = cluster.nowMs;
+  store.cut(links, forMs);
+  cluster.run(forMs);
+  expectWritten(cluster, store, fromMs);
+  expectNoElection(cluster, store, fromMs);
+  expectGoodReturn(cluster, store, fromMs);
+}
+
+/** Checks the time after links that were dead since `fromMs` work again. */
+export function expectGoodReturn(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  fromMs: number,
+): void {
+  cluster.run(AFTER_HEAL_MS);
+  const after = store.writtenPercent(cluster.nowMs - AFTER_HEAL_MS);
+  cluster.expect(after >= AFTER_HEAL_PERCENT, {
+    kind: 'liveness',
+    ruleId: 'bad-return',
+    about: { sinceMs: cluster.nowMs - AFTER_HEAL_MS },
+    rule: `In the ${formatRoundedSeconds(AFTER_HEAL_MS)} after the switch has recovered, ${formatPercent(AFTER_HEAL_PERCENT)} of the reports or more are written (handout, The contract)`,
+    evidence: `from ${formatRoundedSeconds(cluster.nowMs - AFTER_HEAL_MS)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(after)}; ${describeElections(store, fromMs)}`,
+    lookAt:
+      'what did the members that were cut off do meanwhile, and what do the others make of it now?',
+  });
+}
+
+export function expectHubLeads(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  hub: number,
+): void {
+  const spokes = [1, 2, 3, 4, 5].filter((n) => n !== hub);
+  const links = spokes.flatMap((a) => spokes.filter((b) => a < b).map((b): Link => [a, b]));
+  store.cut(links, NEW_LEADER_MS + STABLE_LEADER_MS);
+  expectNewLeader(cluster, store, `only n${hub} reaches a majority`);
+}
+
+/** Checks that a member with a majority soon becomes the leader, and stays. */
+export function expectNewLeader(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  situation: string,
+): void {
+  const before = store.leader;
+  cluster.run(NEW_LEADER_MS);
+  const fromMs = cluster.nowMs;
+  cluster.run(STABLE_LEADER_MS);
+  const written = store.writtenPercent(fromMs);
+  cluster.expect(written >= HEALTHY_PERCENT, {
+    kind: 'liveness',
+    ruleId: 'idle-leader',
+    about: { sinceMs: fromMs - NEW_LEADER_MS },
+    rule: NEW_LEADER_RULE,
+    evidence: `${situation}; ${before} led before. From ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${formatPercent(written)} of the reports were written; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
+    lookAt: askWhyNoSuccessor(store, before, fromMs - NEW_LEADER_MS),
+  });
+  expectNoElection(cluster, store, fromMs);
+}
+
+export function expectWritten(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  fromMs: number,
+): void {
+  const written = store.writtenPercent(fromMs);
+  cluster.expect(written >= HEALTHY_PERCENT, {
+    kind: 'liveness',
+    ruleId: 'dead-links',
+    about: { sinceMs: fromMs },
+    rule: `While a majority hears the leader, ${formatPercent(HEALTHY_PERCENT)} of the reports are written (handout, The contract)`,
+    evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(written)}; ${describeElections(store, fromMs)}`,
+    lookAt: askWhyDeposed(store, fromMs),
+  });
+}
+
+export function expectNoElection(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  fromMs: number,
+): void {
+  const [first] = store.electionsSince(fromMs);
+  const span = `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)}`;
+  cluster.expect(first === undefined && store.isStillLeader(store.leader, fromMs), {
+    kind: 'liveness',
+    ruleId: 'needless-election',
+    about: { sinceMs: fromMs },
+    rule: 'While a majority hears the leader, it leads (handout, The contract)',
+    evidence:
+      first === undefined
+        ? `${span} ${store.leader} stopped leading, and nobody was elected`
+        : `${span} ${describeElections(store, fromMs)}; the first of them was ${first.name} at ${formatRoundedSeconds(first.atMs)}, in term ${first.term}`,
+    lookAt: askWhyDeposed(store, fromMs),
+  });
+}

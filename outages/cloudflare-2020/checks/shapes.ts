@@ -1,0 +1,70 @@
+/**
+ * The shapes that a half-dead switch can give the network. Members are named by role: 1 is the
+ * leader, and each run assigns 2 to 5 to the others.
+ */
+import type { Link } from './store.ts';
+
+export type Shape = {
+  /** Links that are dead in both directions. */
+  readonly dead: readonly Link[];
+  /** `[a, b]`: what a sends to b is lost. */
+  readonly oneWay?: readonly Link[];
+};
+
+export const LEADER = 1;
+export const FOLLOWERS = [2, 3, 4, 5];
+const ROLES = [LEADER, ...FOLLOWERS];
+
+export const ALL_LINKS = ROLES.flatMap((a) => ROLES.filter((b) => a < b).map((b): Link => [a, b]));
+
+/** Whether the leader exchanges messages with two others. */
+export function leavesLeaderMajority({ dead, oneWay = [] }: Shape): boolean {
+  const ofLeader = [...dead, ...oneWay].filter((link) => link.includes(LEADER));
+  return FOLLOWERS.filter((role) => !ofLeader.some((link) => link.includes(role))).length >= 2;
+}
+
+function permutationsOf(roles: readonly number[]): number[][] {
+  if (roles.length === 0) return [[]];
+  return roles.flatMap((first) =>
+    permutationsOf(roles.filter((role) => role !== first)).map((rest) => [first, ...rest]),
+  );
+}
+
+/** Every non-empty set of dead links, but only one of those that differ in the followers' names. */
+function distinctShapes(): Shape[] {
+  const renamings = permutationsOf(FOLLOWERS).map((followers) => [LEADER, ...followers]);
+  const bitOf = (a = 0, b = 0) =>
+    1 << ALL_LINKS.findIndex((link) => link.includes(a) && link.includes(b));
+  const seen = new Set<number>();
+  const shapes: Shape[] = [];
+  for (let bits = 1; bits < 1 << ALL_LINKS.length; bits++) {
+    if (seen.has(bits)) continue;
+    const dead = ALL_LINKS.filter((_, i) => bits & (1 << i));
+    shapes.push({ dead });
+    for (const names of renamings)
+      seen.add(dead.reduce((sum, [a, b]) => sum + bitOf(names[a - 1], names[b - 1]), 0));
+  }
+  return shapes;
+}
+
+/** All shapes of dead links under which the leader must stay. */
+export const SHAPES_WITH_MAJORITY = distinctShapes().filter(leavesLeaderMajority);
+
+const between = (senders: readonly number[], receivers: readonly number[]) =>
+  senders.flatMap((a) => receivers.map((b): Link => [a, b]));
+
+/**
+ * Shapes under which the leader must be replaced. In each, three members reach each other. Under
+ * others, whether anybody can win depends on the logs, and how soon on chance.
+ */
+export const SHAPES_WITHOUT_MAJORITY = {
+  'reaches nobody': { dead: between([LEADER], FOLLOWERS) },
+  'reaches one member': { dead: between([LEADER], [3, 4, 5]) },
+  'is cut off with one': { dead: between([LEADER, 2], [3, 4, 5]) },
+  'hears nobody': { dead: [], oneWay: between(FOLLOWERS, [LEADER]) },
+  'hears one': { dead: [], oneWay: between([3, 4, 5], [LEADER]) },
+  'is heard by nobody': { dead: [], oneWay: between([LEADER], FOLLOWERS) },
+  'is heard by one': { dead: [], oneWay: between([LEADER], [3, 4, 5]) },
+} satisfies Record<string, Shape>;
+
+export type LossOfMajority = keyof typeof SHAPES_WITHOUT_MAJORITY;

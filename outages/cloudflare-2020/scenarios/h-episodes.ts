@@ -1,0 +1,59 @@
+/**
+ * The hunts. The first runs random episodes. They must follow each other, and are relative to the
+ * leader of the moment, so the plan is a list of them and does not come from `swarm()`.
+ */
+import { type Draw, type Hunt, planned } from 'faultlab';
+import { caseOf } from '../../../labs/kit/cases.ts';
+import { ENVELOPE, NODES } from '../checks/envelope.ts';
+import { keepLeader, loseMessages, replaceLeader } from '../checks/episodes.ts';
+import { startStore } from '../checks/leadership.ts';
+import { ALL_LINKS, leavesLeaderMajority, type Shape } from '../checks/shapes.ts';
+import type { Link } from '../checks/store.ts';
+import type { PartialPartitionContract } from '../checks/types.ts';
+import { leadersDie } from './f-fix.ts';
+
+const EPISODES_MAX = 4;
+const { inputs } = ENVELOPE;
+
+/** Each link is intact, dead, or dead in one direction. */
+function drawShape(draw: Draw): Shape {
+  for (;;) {
+    const chance = draw.pick([0.3, 0.6]);
+    const hit = ALL_LINKS.filter(() => draw.chance(chance));
+    const dead = hit.filter(() => draw.chance(0.6));
+    const oneWay = hit
+      .filter((link) => !dead.includes(link))
+      .map(([a, b]): Link => (draw.chance(0.5) ? [a, b] : [b, a]));
+    if (leavesLeaderMajority({ dead, oneWay })) return { dead, oneWay };
+  }
+}
+
+export const hunts: readonly Hunt<PartialPartitionContract>[] = [
+  {
+    id: 'H1',
+    title: 'the contract holds in any series of faults of the switch',
+    needs: ['F'],
+    lookAt: 'what does a member remember from one fault when the next one comes?',
+    nodes: ENVELOPE.sizes[0],
+    envelope: ENVELOPE,
+    prepare: (cluster) => void startStore(cluster, { reports: caseOf(cluster, [true, false]) }),
+    // An episode lets time pass, and the next step begins when it is over.
+    ...planned({ keepLeader, replaceLeader, loseMessages }, (draw) =>
+      Array.from({ length: draw.int(1, EPISODES_MAX) }, () => {
+        const seconds = draw.pick(inputs.seconds);
+        if (draw.chance(0.6)) return { atMs: 0, do: 'keepLeader', ...drawShape(draw), seconds };
+        if (draw.chance(0.3)) return { atMs: 0, do: 'loseMessages', seconds };
+        return { atMs: 0, do: 'replaceLeader', how: draw.pick(inputs.how) };
+      }),
+    ),
+    run: () => {},
+  },
+  {
+    id: 'H2',
+    title: 'whichever members die, and whoever times out first, a leader follows in time',
+    needs: ['F'],
+    lookAt: 'what happens when two members try at the same moment?',
+    nodes: NODES,
+    run: leadersDie,
+  },
+];
