@@ -14,7 +14,7 @@ import {
   type MatrixRow,
   matrixLines,
 } from '../../grader/authoring/matrix.ts';
-import type { Lab } from '../../grader/lab/lab.ts';
+import { isOnServers, type Lab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { baseFolderOf } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -26,6 +26,9 @@ import { labFolder, requireInstructorCopy } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { filesIn } from '../workspace/workspace.ts';
 
+/** A run on real servers takes seconds, and its seed only chooses among a few variants. */
+const SEEDS = { simulated: 200, onServers: 3 };
+
 export const command = defineCommand({
   summary: 'check whether a lab is ready for students, and say what is missing',
   arguments: { lab: { type: 'required' } },
@@ -34,8 +37,7 @@ export const command = defineCommand({
       type: 'count',
       value: 'count',
       min: 1,
-      default: 200,
-      help: 'how many seeds each scenario of the solution runs with',
+      help: `seeds of each scenario for the solution (default: ${SEEDS.simulated}; on servers ${SEEDS.onServers})`,
     },
     matrix: { type: 'flag', help: 'only show which scenario finds which planted bug' },
     update: { type: 'flag', help: 'first rewrite the contract in the handout from its clauses' },
@@ -55,7 +57,7 @@ export const command = defineCommand({
     skipKilled: { type: 'flag', help: 'leave out the mutants that were killed last time' },
     recheck: { type: 'flag', help: 'also run the mutants that survivors.txt explains' },
   },
-  async run(ui, { lab: slug, seeds, matrix, update, mutate, ...mutation }) {
+  async run(ui, { lab: slug, seeds: seedsOption, matrix, update, mutate, ...mutation }) {
     requireInstructorCopy('lab check');
     const entry = findLab(slug);
     if (mutate && (matrix || update)) {
@@ -83,6 +85,7 @@ export const command = defineCommand({
       return 1;
     }
     const [lab, mutants] = await Promise.all([entry.load(), entry.mutants()]);
+    const seeds = seedsOption ?? (isOnServers(lab) ? SEEDS.onServers : SEEDS.simulated);
     if (update) updateHandout(lab);
     const bugs = `${mutants.length} planted bug${mutants.length === 1 ? '' : 's'}`;
     ui.err(`${lab.title}: ${bugs}, ${seeds} seeds of each scenario`);
