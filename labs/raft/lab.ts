@@ -2,8 +2,11 @@
 
 import { defineLab } from 'faultlab';
 import { raftPicture } from '../kit/raft-picture.ts';
+import { CLAUSES } from './checks/clauses.ts';
 import { conformance } from './checks/conformance.ts';
-import { invariants } from './checks/invariants.ts';
+import { ENVELOPE } from './checks/envelope.ts';
+import { invariants } from './checks/invariants/index.ts';
+import { membersOf } from './checks/members.ts';
 import { raft } from './checks/workload.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -32,7 +35,13 @@ export default defineLab({
   benchmark,
   statePicture: raftPicture,
   messageFormatters,
-  prepare: raft,
+  prepare(cluster, scenario) {
+    membersOf(cluster, cluster.nodes);
+    // The workload accepts only the commands and snapshots that it has made itself.
+    if (!scenario?.bypassesWorkload) raft(cluster);
+  },
+  clauses: CLAUSES,
+  envelope: ENVELOPE,
   invariants,
   hunts,
   explain,

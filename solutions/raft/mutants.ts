@@ -4,6 +4,7 @@
  * the course notes: E election, R replication, S snapshots.
  */
 import { defineMutants, type Mutant } from 'faultlab';
+import variants from './variants.ts';
 
 type Edit = readonly [find: string, replace: string];
 
@@ -20,6 +21,22 @@ function plant(name: string, { killedBy = '', find, replace, also = [], ...rest 
   const edits: readonly Edit[] = [[find, replace], ...also];
   const edit = edits.map(([find, replace]) => ({ file: 'raft.ts', find, replace }));
   return { name, killedBy, edit, ...rest };
+}
+
+interface IndependentBug extends Omit<Mutant, 'name' | 'edit'> {
+  readonly edits: readonly (readonly [file: string, find: string, replace: string])[];
+}
+
+const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+
+/** Plants a bug that the design of the reference leaves no room for. */
+function plantInIndependent(name: string, { edits, ...rest }: IndependentBug): Mutant {
+  const edit = edits.map(([file, find, replace]) => ({
+    file: `alternatives/independent/${file}`,
+    find,
+    replace,
+  }));
+  return { name, edit: [...SELECT_INDEPENDENT, ...edit], ...rest };
 }
 
 export default defineMutants([
@@ -343,6 +360,19 @@ export default defineMutants([
     killedBy: 'B4',
     find: '      this.#resetElectionTimer(); // A leader has none.\n',
     replace: '',
+  }),
+  plant('old-leader-gets-no-answer', {
+    bug: 'AppendEntries of an older term is ignored. With pre-votes, nothing else tells its leader of the higher term.',
+    killedBy: 'E9',
+    find: 'await this.#ready;\n    let reply: AppendReply',
+    replace:
+      'await this.#ready;\n    if (args.term < this.#term) return new Promise(() => {});\n    let reply: AppendReply',
+  }),
+  plant('campaign-without-new-pre-vote', {
+    bug: 'A candidate whose election has timed out begins the next term without a pre-vote.',
+    killedBy: 'E9',
+    find: "await this.#collectVotes('preVote', oldTerm + 1);",
+    replace: "if (this.#role !== 'candidate') await this.#collectVotes('preVote', oldTerm + 1);",
   }),
   // ── Replication ─────────────────────────────────────────────────────────────────────────────
   plant('commits-old-term-entries', {
@@ -876,6 +906,185 @@ export default defineMutants([
     replace: 'if (this.#reads.length === 1) this.#heartbeat();',
     also: [
       ['this.#advanceCommit(index);\n    this.#answerReads();', 'this.#advanceCommit(index);'],
+    ],
+  }),
+  // ── In the independent solution, which pipelines and keeps generations of files ─────────────
+  plantInIndependent('campaigns-ever-more-rarely', {
+    bug: 'The election timeout grows with each failed campaign, without a limit.',
+    killedBy: 'A12',
+    edits: [
+      ['raft.ts', '  #timerEpoch = 0;', '  #timerEpoch = 0;\n  #backOff = 1;'],
+      [
+        'raft.ts',
+        'ELECTION_MS * (1 + Math.random())',
+        'this.#backOff * ELECTION_MS * (1 + Math.random())',
+      ],
+      ['raft.ts', '  #preVote(): void {', '  #preVote(): void {\n    this.#backOff *= 1.5;'],
+      [
+        'raft.ts',
+        'this.#leaderHeardAt = performance.now();',
+        'this.#leaderHeardAt = performance.now();\n    this.#backOff = 1;',
+      ],
+    ],
+  }),
+  plantInIndependent('last-term-is-current-term', {
+    bug: 'A candidate names its current term as that of its last entry.',
+    killedBy: 'B22',
+    edits: [
+      [
+        'raft.ts',
+        'lastLogTerm: lastTerm }',
+        'lastLogTerm: lastIndex === 0 ? lastTerm : this.#ballot.term }',
+      ],
+    ],
+  }),
+  plantInIndependent('lost-batch-not-sent-again', {
+    bug: 'Once batches are streamed, only a refusal makes the leader go back.',
+    killedBy: 'B19',
+    edits: [
+      [
+        'progress.ts',
+        'if (this.silence <= RESPONSIVE) this.#probe',
+        'if (this.silence <= RESPONSIVE && !this.#streaming) this.#probe',
+      ],
+    ],
+  }),
+  plantInIndependent('oversized-entry-stays-behind', {
+    bug: 'An entry that is larger than a batch is never sent.',
+    killedBy: 'B20',
+    edits: [['log.ts', ' && batch.length > 0', '']],
+  }),
+  plantInIndependent('empty-command-is-a-no-op', {
+    bug: 'An empty command is taken for none.',
+    killedBy: 'B20',
+    edits: [
+      [
+        'raft.ts',
+        'term: this.#ballot.term, command }]',
+        'term: this.#ballot.term, command: command || null }]',
+      ],
+    ],
+  }),
+  plantInIndependent('no-op-in-place-of-the-term-check', {
+    bug: 'The leader commits by counting, as its no-op usually travels with the old entries.',
+    killedBy: 'B21',
+    edits: [['leader.ts', 'if (replicated >= this.#firstIndex) this.#replica', 'this.#replica']],
+  }),
+  plantInIndependent('timer-lost-while-voting', {
+    bug: 'A candidate that is outdated while it writes its vote does not start its timer again.',
+    killedBy: 'C12',
+    edits: [
+      [
+        'raft.ts',
+        'if (epoch === this.#timerEpoch) this.#restartTimer();\n    if (!isRunning()) return;',
+        'if (!isRunning()) return;\n    this.#restartTimer();',
+      ],
+    ],
+  }),
+  plantInIndependent('record-split-at-last-space', {
+    bug: 'A record whose command has a space is taken for torn.',
+    killedBy: 'C18',
+    edits: [['journal.ts', "line.indexOf(' ')", "line.lastIndexOf(' ')"]],
+  }),
+  plantInIndependent('halted-leader-leads-on', {
+    bug: 'A leader whose fsync has failed goes on sending heartbeats.',
+    killedBy: 'C19',
+    edits: [
+      [
+        'raft.ts',
+        '    this.#stepDown(this.#ballot.term);\n    this.#stopTimer();',
+        '    this.#stopTimer();',
+      ],
+    ],
+  }),
+  plantInIndependent('checkpoint-fsync-repeated', {
+    bug: 'The failed fsync of a checkpoint is repeated, and its success is believed.',
+    killedBy: 'C19',
+    edits: [
+      [
+        'journal.ts',
+        '    await this.#disk.fsync(file);',
+        '    const isCheckpoint = text.includes(\'"snapshot"\');\n    await this.#disk.fsync(file).catch((error) => (isCheckpoint ? this.#disk.fsync(file) : Promise.reject(error)));',
+      ],
+    ],
+  }),
+  plantInIndependent('snapshot-behind-the-applied', {
+    bug: 'InstallSnapshot is compared with the node’s own snapshot, and not with what it has applied.',
+    killedBy: 'D4',
+    edits: [['raft.ts', 'index > this.#lastApplied)', 'index > this.#log.snapshot.index)']],
+  }),
+  plantInIndependent('snapshot-cuts-confirmed-entries', {
+    bug: 'InstallSnapshot drops the entries after it, though they continue it.',
+    killedBy: 'D8',
+    edits: [
+      [
+        'raft.ts',
+        '      this.#journal.rewrite();\n      this.#restore();',
+        '      this.#log.replaceFrom(index + 1, []);\n      this.#journal.rewrite();\n      this.#restore();',
+      ],
+    ],
+  }),
+  plantInIndependent('generations-sorted-as-text', {
+    bug: 'Files are sorted by name, so generation 9 looks newer than generation 10.',
+    killedBy: 'D10',
+    edits: [['journal.ts', '.sort((a, b) => b - a)', '.reverse()']],
+  }),
+  plantInIndependent('lost-snapshot-blocks-follower', {
+    bug: 'A snapshot that is never answered is never sent again.',
+    killedBy: 'D12',
+    edits: [
+      ['progress.ts', 'SNAPSHOT_PATIENCE = 10', 'SNAPSHOT_PATIENCE = Number.POSITIVE_INFINITY'],
+    ],
+  }),
+  plantInIndependent('second-snapshot-not-written', {
+    bug: 'A snapshot that comes while another is being written stays in memory.',
+    killedBy: 'D12',
+    edits: [
+      ['journal.ts', '      this.#checkpointDue = false;\n', ''],
+      [
+        'journal.ts',
+        'this.#durable = upTo;',
+        'if (isCheckpoint) this.#checkpointDue = false;\n      this.#durable = upTo;',
+      ],
+    ],
+  }),
+  plantInIndependent('torn-generation-hides-the-old', {
+    bug: 'Only the newest file is read, even if its checkpoint is torn.',
+    killedBy: 'D13',
+    edits: [['journal.ts', 'of generations) {', 'of generations.slice(0, 1)) {']],
+  }),
+  plantInIndependent('snapshot-at-last-applied', {
+    bug: 'snapshot() takes lastApplied for the index of the data.',
+    killedBy: 'D15',
+    edits: [
+      [
+        'raft.ts',
+        'this.#log.compact({ index, term: this.#log.termAt(index), data });',
+        'this.#log.compact({ index: this.#lastApplied, term: this.#log.termAt(this.#lastApplied), data });',
+      ],
+    ],
+  }),
+  plantInIndependent('pre-vote-outlives-its-term', {
+    bug: 'A pre-vote that is won after a higher term was seen begins a campaign in the old one.',
+    killedBy: 'E9',
+    edits: [['raft.ts', ' && term === this.#ballot.term) void', ') void']],
+  }),
+  plantInIndependent('reply-counts-for-latest-round', {
+    bug: 'A reply confirms the round of reads in which it arrives, not that in which it was asked for.',
+    killedBy: 'E12',
+    edits: [
+      ['leader.ts', 'progress.heard(round);', 'progress.heard(Math.max(round, this.#round));'],
+    ],
+  }),
+  plantInIndependent('newer-reads-starve-older', {
+    bug: 'Reads are answered only when the latest round is confirmed.',
+    killedBy: 'E14',
+    edits: [
+      [
+        'leader.ts',
+        'const confirmed = this.#quorum(this.#round, ({ round }) => round);',
+        'const confirmed = this.#quorum(this.#round, ({ round }) => round);\n    if (confirmed < this.#round) return;',
+      ],
     ],
   }),
 ]);

@@ -1,12 +1,11 @@
 import type { AnyContext, NoOpPrograms } from 'faultlab';
 
-const READS = ['E4', 'E5', 'E6', 'E7'];
+const READS = ['E4', 'E5', 'E6', 'E7', 'E12', 'E13', 'E14', 'E15'];
 
 export default {
   'remembers nothing': {
     earns: {
       B8: 'part B asks for no memory: the others still have what the node that crashed has forgotten',
-      C12: 'the candidate it is about never crashes, and the node that does comes back to a newer term',
     },
   },
   'refuses everything': {

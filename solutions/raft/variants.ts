@@ -278,10 +278,10 @@ export default [
       'return { term: this.#term, voteGranted };\n  }\n\n  /** Is the',
     ],
   ]),
-  vary('silent-to-the-past', 'requests of an older term are not answered at all', [
+  vary('silent-to-the-past', 'candidates of an older term get no answer at all', [
     [
-      'await this.#ready;\n    let reply: AppendReply',
-      'await this.#ready;\n    if (args.term < this.#term) return new Promise(() => {});\n    let reply: AppendReply',
+      'await this.#ready;\n    if (args.term > this.#term) this.#becomeFollower(args.term);',
+      'await this.#ready;\n    if (args.term < this.#term) return new Promise(() => {});\n    if (args.term > this.#term) this.#becomeFollower(args.term);',
     ],
   ]),
   vary('asks-while-writing', 'asks for votes while writing its own, which counts once written', [
@@ -375,4 +375,18 @@ export default [
       },
     ],
   },
+  vary('strict', 'throws when the grader breaks a promise of the contract', [
+    [
+      '  async start(): Promise<void> {',
+      "  #isStarted = false;\n  async start(): Promise<void> {\n    if (this.#isStarted) throw new Error('start is called twice');\n    this.#isStarted = true;",
+    ],
+    [
+      '  propose(command: Command): Proposal {',
+      "  propose(command: Command): Proposal {\n    if (!this.#isStarted) throw new Error('propose is called before start');\n    if (typeof command !== 'string') throw new Error('a command is no string');",
+    ],
+    [
+      '  snapshot(index: LogIndex, data: string): void {',
+      "  snapshot(index: LogIndex, data: string): void {\n    if (typeof data !== 'string') throw new Error('a snapshot is no string');\n    if (index < 1 || index > this.#lastApplied) throw new Error('snapshot of an index that is not applied');",
+    ],
+  ]),
 ] satisfies Variant[];

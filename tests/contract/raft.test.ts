@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('raft');
+await contract('raft', { isCostly: true });

@@ -16,6 +16,7 @@ import type {
   RequestVoteArgs,
   Term,
 } from '../contract.ts';
+import { formatCommand } from './commands.ts';
 import { membersOf } from './members.ts';
 import { Table } from './table.ts';
 import type { RaftContract, RaftMessage } from './types.ts';
@@ -240,7 +241,7 @@ export class MessageHistory {
       ruleId: 'conflict-kept',
       about: { nodes: [node], atMs },
       rule: 'A follower replaces entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 2 and 3)',
-      evidence: `${node} applied ${command ?? 'a no-op'} (term ${term}) at index ${index} at ${formatSeconds(atMs)}; its leader ${last.leaderId} has an entry of term ${leaderEntryTerm} there`,
+      evidence: `${node} applied ${formatCommand(command)} (term ${term}) at index ${index} at ${formatSeconds(atMs)}; its leader ${last.leaderId} has an entry of term ${leaderEntryTerm} there`,
       lookAt: 'what does a follower compare before it says success, and what does it then replace?',
     };
   }

@@ -1,33 +1,67 @@
 /** ReadIndex reads (part E). Each answer is checked when it arrives. */
 
-import type { NodeId } from 'faultlab';
+import { type NodeId, sortNodes } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
 import type { LogIndex } from '../contract.ts';
+import { contactsOf } from './contacts.ts';
+import { holdingsOf } from './holdings.ts';
+import { machinesOf } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';
 import { raft } from './workload.ts';
 
-interface PendingRead {
+/** The time limit for a leader that hears a majority. */
+export const READ_WITHIN_MS = 1000;
+/** The time limit for a node that does not lead, or no longer. */
+export const REFUSE_READS_WITHIN_MS = 1500;
+
+export interface Read {
+  readonly node: NodeId;
+  readonly atMs: number;
   answer: LogIndex | null | undefined;
 }
 
-/** Issues a read. Its answer must cover the index `committed`. */
-export function read(cluster: RaftCluster, node: NodeId, committed: LogIndex): PendingRead {
-  const result: PendingRead = { answer: undefined };
+/** The reads that nodes have been asked for since their last boot, and have not answered. */
+const unansweredReadsOf = (cluster: RaftCluster) =>
+  cluster.state('raft reads', () => {
+    const reads = new Set<Read>();
+    cluster.onBoot((node) => {
+      for (const each of reads) if (each.node === node) reads.delete(each);
+    });
+    return reads;
+  });
+
+/** Issues a read. A node that is down or paused never hears of it. */
+export function read(cluster: RaftCluster, node: NodeId): Read {
+  const result: Read = { node, atMs: cluster.nowMs, answer: undefined };
+  if (!cluster.isUp(node) || cluster.isPaused(node)) return result;
+  const committed = machinesOf(cluster).lastCommandIndex;
+  const heardSince = contactsOf(cluster).watch(cluster, node);
+  unansweredReadsOf(cluster).add(result);
   cluster.request(node, 'readIndex', [], (outcome) => {
-    if (!outcome.ok) return;
+    if (!outcome.ok)
+      cluster.fail({
+        kind: 'contract',
+        ruleId: 'read-not-answered',
+        rule: 'readIndex resolves to an index or to null, and does not reject (contract, readIndex)',
+        evidence: `readIndex of ${node} rejected with ${outcome.error}${outcome.where}`,
+      });
+    unansweredReadsOf(cluster).delete(result);
     result.answer = outcome.value;
-    expectFresh(cluster, result.answer, committed, node);
+    if (outcome.value === null) return;
+    expectFresh(cluster, node, outcome.value, committed);
+    expectConfirmed(cluster, result, heardSince());
   });
   return result;
 }
 
-/** A read that was answered with an index must see everything committed before it began. */
-function expectFresh(
-  cluster: RaftCluster,
-  answer: LogIndex | null,
-  committed: LogIndex,
-  node: NodeId,
-): void {
-  cluster.expect(answer === null || answer >= committed, {
+/** Issues a read to every node that claims to be leader. */
+export function readOnLeaders(cluster: RaftCluster): void {
+  for (const node of cluster.nodes)
+    if (raft(cluster).state(node)?.role === 'leader') read(cluster, node);
+}
+
+function expectFresh(cluster: RaftCluster, node: NodeId, answer: LogIndex, committed: LogIndex) {
+  cluster.expect(answer >= committed, {
     kind: 'safety',
     ruleId: 'stale-read',
     rule: 'A read sees every command committed before it began (thesis §6.4)',
@@ -37,29 +71,66 @@ function expectFresh(
   });
 }
 
+/** A fresh answer is luck, unless a majority has spoken since the call. */
+function expectConfirmed(cluster: RaftCluster, { node, atMs }: Read, heard: readonly NodeId[]) {
+  if (2 * (heard.length + 1) > cluster.nodes.length || holdingsOf(cluster).hasOwnRpcs) return;
+  cluster.fail({
+    kind: 'safety',
+    ruleId: 'unconfirmed-read',
+    about: { nodes: [node] },
+    rule: 'A leader answers a read only after a majority has confirmed it since the call (thesis §6.4)',
+    evidence: `${node} was asked for a read at ${formatSeconds(atMs)}, and answers with an index at ${formatSeconds(cluster.nowMs)}; ${heard.length === 0 ? 'no message that was sent in between has reached it' : `of the messages that were sent in between, only those of ${sortNodes(heard)} have reached it, in a cluster of ${cluster.nodes.length}`}`,
+    lookAt: 'which replies count for a read, and could their requests have left before it came?',
+  });
+}
+
+/** Checks that `nodes` answer all their reads, with an index or with null. */
+export function expectReadsAnswered(cluster: RaftCluster, nodes: readonly NodeId[]): void {
+  const reads = [...unansweredReadsOf(cluster)].filter(({ node }) => nodes.includes(node));
+  const firstUnanswered = () => reads.find(({ answer }) => answer === undefined);
+  cluster.runUntil(() => firstUnanswered() === undefined, REFUSE_READS_WITHIN_MS);
+  const unanswered = firstUnanswered();
+  if (unanswered === undefined) return;
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'read-not-answered',
+    rule: 'Every read is answered, with null if its node does not lead (contract, readIndex)',
+    evidence: `${unanswered.node} was asked for a read at ${formatSeconds(unanswered.atMs)}, and has not answered by ${formatSeconds(cluster.nowMs)}: ${raft(cluster).describe()}`,
+    lookAt: 'what becomes of a read that waits, when its leader steps down or its round is lost?',
+  });
+}
+
+/** Checks that a read of a leader that hears a majority gets an index, and returns it. */
+export function expectIndex(cluster: RaftCluster, result: Read): LogIndex {
+  const leftMs = Math.max(0, result.atMs + READ_WITHIN_MS - cluster.nowMs);
+  cluster.runUntil(() => result.answer !== undefined, leftMs);
+  if (typeof result.answer === 'number') return result.answer;
+  return cluster.fail({
+    kind: 'liveness',
+    ruleId: 'no-read',
+    rule: 'A leader in touch with a majority answers readIndex (thesis §6.4)',
+    evidence: `${result.node} was asked for a read at ${formatSeconds(result.atMs)}, and ${result.answer === null ? 'answered null' : 'has not answered within 1 s'}`,
+  });
+}
+
 /**
- * The leader among `nodes` must answer a read with an index that it then applies. Without this
- * check, a submission that never answers would pass as safe.
+ * The leader among `nodes` must answer overlapping reads with indexes that it then applies. Without
+ * this check, a submission that never answers would pass as safe.
  */
 export function expectReadServed(
   cluster: RaftCluster,
   nodes: readonly NodeId[] = cluster.nodes,
 ): void {
   const workload = raft(cluster);
-  const { leader, index } = workload.commit({ nodes });
-  const result = read(cluster, leader, index);
-  cluster.runUntil(() => result.answer !== undefined, 1000);
-  const { answer } = result;
-  if (typeof answer !== 'number') {
-    cluster.fail({
-      kind: 'liveness',
-      ruleId: 'no-read',
-      rule: 'A leader in touch with a majority answers readIndex (thesis §6.4)',
-      evidence: `${leader} answered ${String(answer)} within 1 s`,
-    });
-  }
+  const { leader } = workload.commit({ nodes });
+  const reads = [0, 2, 0].map((gapMs) => {
+    const result = read(cluster, leader);
+    cluster.run(gapMs);
+    return result;
+  });
+  const answer = Math.max(...reads.map((result) => expectIndex(cluster, result)));
   cluster.expect(
-    cluster.runUntil(() => workload.appliedUpTo(leader) >= answer, 1000),
+    cluster.runUntil(() => workload.appliedUpTo(leader) >= answer, READ_WITHIN_MS),
     {
       ruleId: 'read-never-served',
       rule: 'A state machine gets to the index that a read was answered with (contract, readIndex)',

@@ -71,16 +71,26 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
   const node = steps.findLast((step) => about.nodes.includes(step.node))?.node;
   const nodeSteps = stepsOn(node);
   const title = `The last steps of ${node} that bear on this`;
+  // A voter that has restarted may have read back another log than it had.
+  const isVoteAfterCrash =
+    finding.ruleId === 'vote-for-older-log' && sinceRestart(nodeSteps).length > 0;
+  if (isVoteAfterCrash) return diagnoseCrash(nodeSteps);
   switch (finding.ruleId) {
+    case 'vote-forgotten':
     case 'one-vote-per-term':
       return diagnosisOf(
         title,
         lastMatching(nodeSteps, concernsVote, 7),
         secondVoteHint(nodeSteps),
       );
+    case 'hopeless-term':
+    case 'no-campaign':
+      return diagnosisOf(title, lastMatching(nodeSteps, concernsCampaign, 6));
     case 'leader-without-majority':
     case 'election-safety':
       return diagnosisOf(title, lastMatching(nodeSteps, concernsVote, 7));
+    case 'not-silent':
+    case 'committed-before-durable':
     case 'durable-before-reply': {
       const failed = nodeSteps.filter(({ cause }) => cause.facts.error).slice(-1);
       const last = lastMatching(
@@ -104,6 +114,12 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
       return diagnoseCrash(nodeSteps);
     case 'node-threw':
     case 'apply-in-order':
+    case 'restore-goes-back':
+    case 'snapshot-content':
+    case 'stale-term':
+    case 'wrong-last-entry':
+    case 'replaced-entries-kept':
+    case 'old-term-committed':
     case 'log-matching':
     case 'state-machine-safety':
     case 'leader-completeness':
@@ -123,6 +139,7 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
     case 'committed-without-majority':
       return diagnoseEarlyCommit(steps, about.keys[0]);
     case 'stale-read':
+    case 'unconfirmed-read':
     case 'read-not-answered': {
       const reader = stepsOn(about.nodes[0]);
       const readPosition = reader.findLastIndex(
@@ -203,6 +220,12 @@ function sinceRestart(nodeSteps: readonly Step[]): Step[] {
   return i < 0 ? [] : nodeSteps.slice(i);
 }
 
+/** The steps of the last life, which may be the first. */
+function sinceBootOf(nodeSteps: readonly Step[]): readonly Step[] {
+  const steps = sinceRestart(nodeSteps);
+  return steps.length > 0 ? steps : nodeSteps;
+}
+
 /** Shows what a node wrote before its last crash, and what it recovered afterwards. */
 function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis | undefined {
   const after = sinceRestart(nodeSteps);
@@ -219,7 +242,12 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
     !hasLostTerm &&
     recovered.lastLogIndex === lastChange('lastLogIndex')?.changes.lastLogIndex;
   const lossyCrashIndex = before.findLastIndex(({ cause }) => cause.facts.lostOperations);
+  const failedFsync = sinceBootOf(before).find(({ cause }) => cause.facts.error === 'EIO');
+  const failedFsyncHint =
+    failedFsync &&
+    `an fsync failed at ${formatSeconds(failedFsync.atMs)}, before this crash: what did the code do then, and what did it believe to be durable?`;
   const steps = [
+    ...(failedFsync ? [failedFsync] : []),
     ...(hasLostTerm ? before.slice(before.indexOf(newTerm)).filter(concernsDisk).slice(0, 3) : []),
     ...(lossyCrashIndex < 0
       ? []
@@ -245,7 +273,8 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
   return diagnosisOf(
     `${nodeSteps[0]?.node} before and after its last crash`,
     steps,
-    longerLogHint ??
+    failedFsyncHint ??
+      longerLogHint ??
       voteHint ??
       unsafeWriteHint(before) ??
       lookAt ??

@@ -2,30 +2,32 @@
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { actions, drawPlan } from '../checks/plans.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { LONGEST_FAULT_MS } from '../checks/envelope.ts';
+import {
+  expectAgreedLeader,
+  expectCalm,
+  expectCampaigns,
+  expectFollowed,
+  LONG_WATCH_MS,
+} from '../checks/leadership.ts';
+import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { COSTLY, RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { lastIndexIn } from '../checks/steps.ts';
+import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
+import { ELECTION_WITHIN_MS, raft } from '../checks/workload.ts';
 
-/** Checks that all other nodes follow the leader within half a second. */
-function expectFollowed(
-  cluster: RaftCluster,
-  leader: NodeId,
-  term: number,
-  among: readonly NodeId[] = cluster.nodes,
-): void {
-  const workload = raft(cluster);
-  const isFollowed = () =>
-    without(among, leader).every((node) => {
-      const state = workload.state(node);
-      return state?.term === term && state.role === 'follower';
-    });
-  cluster.expect(cluster.runUntil(isFollowed, 500), {
-    ruleId: 'not-followed',
-    rule: 'A leader makes itself known, and all others follow it (Raft §5.2)',
-    evidence: `${leader} leads term ${term}; half a second later: ${workload.describe(among)}`,
-  });
+/** Delays all votes, so that they reach candidates that have gone on to a later term. */
+function outlastCampaigns(cluster: RaftCluster, leader: NodeId): void {
+  cluster.isolate(leader);
+  cluster.note('votes now take longer than an election timeout');
+  cluster.filter((m) =>
+    m.kind === 'reply' && m.method === 'requestVote' ? cluster.draw.int(500, 900) : undefined,
+  );
+  cluster.run(2500);
+  cluster.filter(undefined);
+  cluster.heal();
+  raft(cluster).elect(cluster.nodes, 5000);
 }
 
 export const election: readonly Scenario<RaftContract>[] = [
@@ -40,9 +42,7 @@ export const election: readonly Scenario<RaftContract>[] = [
       const workload = raft(cluster);
       // All messages have the same latency, so only randomised timeouts can break a tie.
       cluster.network({ minMs: 8, typicalMs: 8, tailChance: 0 });
-      const leader = workload.elect();
-      const term = workload.termOf(leader);
-      expectFollowed(cluster, leader, term);
+      expectFollowed(cluster, workload.elect());
     },
   },
   {
@@ -53,25 +53,9 @@ export const election: readonly Scenario<RaftContract>[] = [
     seeds: SCRIPTED,
     lookAt: 'what does a follower do when a heartbeat arrives, and how often is one sent?',
     run(cluster) {
-      const workload = raft(cluster);
-      const leader = workload.elect();
+      raft(cluster).elect();
       cluster.run(500);
-      const term = workload.termOf(leader);
-      const before = cluster.count('requests');
-      cluster.run(3000);
-      const after = workload.termOf(workload.elect());
-      cluster.expect(after === term, {
-        ruleId: 'needless-election',
-        rule: 'A leader that is heard stays leader (Raft §5.2)',
-        evidence: `term ${term} became ${after} within 3 s without any fault; ${workload.describe()}`,
-      });
-      const perSecond = (cluster.count('requests') - before) / 3;
-      cluster.expect(perSecond <= 100, {
-        kind: 'contract',
-        ruleId: 'too-many-messages',
-        rule: 'An idle cluster of three sends at most 100 requests a second (handout, The contract)',
-        evidence: `${Math.round(perSecond)} requests a second, with nothing to do`,
-      });
+      expectCalm(cluster, LONG_WATCH_MS);
     },
   },
   {
@@ -135,7 +119,7 @@ export const election: readonly Scenario<RaftContract>[] = [
   {
     id: 'A6',
     title: 'seven nodes keep electing leaders while three at a time are cut off',
-    points: 2,
+    points: 1,
     nodes: 7,
     seeds: { test: 3, grade: 20 },
     lookAt: 'are election timeouts random, and drawn anew each time? (§5.2, split votes)',
@@ -156,7 +140,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'votes that come late, twice or from an older term never make two leaders',
     points: 2,
     nodes: 5,
-    seeds: RANDOM,
+    seeds: { test: 12, grade: 100 },
     lookAt: 'is the candidate that counts a vote still the candidate that asked for it?',
     ...planned(actions, (draw) => [
       {
@@ -177,14 +161,15 @@ export const election: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       cluster.heal();
       cluster.network({ tailChance: 0, duplicateChance: 0 });
-      raft(cluster).elect(cluster.nodes, 5000);
+      const leader = raft(cluster).elect(cluster.nodes, 5000);
+      if (cluster.seed % 3 === 1) outlastCampaigns(cluster, leader);
     },
   },
   {
     id: 'A8',
     title:
       'through random cuts and pauses there is never a second leader, and in the end there is one',
-    points: 2,
+    points: 1,
     nodes: 5,
     seeds: RANDOM,
     lookAt: 'what happens between asking for votes and counting them?',
@@ -228,8 +213,7 @@ export const election: readonly Scenario<RaftContract>[] = [
       cluster.filter(undefined);
       for (const node of [n4, n5]) cluster.clockRate(node, 1);
       cluster.run(1000);
-      const leader = workload.elect();
-      expectFollowed(cluster, leader, workload.termOf(leader));
+      expectFollowed(cluster, workload.elect());
     },
   },
   {
@@ -245,7 +229,7 @@ export const election: readonly Scenario<RaftContract>[] = [
       const rest = without(cluster.nodes, oldLeader);
       cluster.isolate(oldLeader);
       const newLeader = workload.elect(rest);
-      expectFollowed(cluster, newLeader, workload.termOf(newLeader), rest);
+      expectFollowed(cluster, newLeader, rest);
       // All hear the old leader, if it still sends; it hears nobody, and so learns of no new term.
       cluster.heal();
       cluster.cut(rest, oldLeader);
@@ -265,7 +249,7 @@ export const election: readonly Scenario<RaftContract>[] = [
       const workload = raft(cluster);
       const leader = workload.elect();
       const term = workload.termOf(leader);
-      expectFollowed(cluster, leader, term);
+      expectFollowed(cluster, leader);
       for (const ms of [60_000, 60_000, -90_000, 60_000, 60_000]) {
         cluster.run(cluster.draw.int(50, 150));
         for (const node of cluster.nodes) cluster.jumpClock(node, ms);
@@ -281,5 +265,33 @@ export const election: readonly Scenario<RaftContract>[] = [
       for (const node of cluster.nodes) cluster.jumpClock(node, -60_000);
       workload.elect(without(cluster.nodes, leader));
     },
+  },
+  {
+    id: 'A12',
+    title: 'after a long time without a majority, a leader is elected as soon as ever',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 2],
+    seeds: COSTLY,
+    lookAt: 'does a node wait longer after each campaign that fails, or give up?',
+    run(cluster) {
+      raft(cluster).elect();
+      cluster.partition();
+      cluster.run(LONGEST_FAULT_MS);
+      for (let i = 0; i < 2; i++) {
+        cluster.run(1);
+        expectCampaigns(cluster, cluster.nodes);
+      }
+      cluster.heal();
+      expectAgreedLeader(cluster, cluster.nodes, ELECTION_WITHIN_MS);
+    },
+  },
+  {
+    id: 'A13',
+    title: 'under any mix of network faults, a connected majority agrees on one leader',
+    points: 1,
+    seeds: { test: 10, grade: 100 },
+    lookAt: 'which message or timer finds a node in a state that it was not written for?',
+    ...SWARMS.elections,
   },
 ];

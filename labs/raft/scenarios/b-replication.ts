@@ -1,9 +1,12 @@
 /** Part B: log replication. All nodes apply the same entries in the same order (§5.3, §5.4). */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { actions, drawPlan } from '../checks/plans.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { AWKWARD_TEXT } from '../checks/commands.ts';
+import { BACKLOG_MAX, LONGEST_COMMAND_CHARACTERS, LONGEST_FAULT_MS } from '../checks/envelope.ts';
+import { shortTerms } from '../checks/plans/leader-changes.ts';
+import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { COSTLY, RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import {
   dropCampaignsOf,
   dropEntriesTo,
@@ -14,6 +17,8 @@ import {
   lastIndexOf,
   makeLeader,
 } from '../checks/steps.ts';
+import { SWARMS } from '../checks/swarm.ts';
+import { troubleMinority } from '../checks/troubles.ts';
 import type { RaftContract, RaftMessage } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 
@@ -21,16 +26,6 @@ import { raft } from '../checks/workload.ts';
 function confirmedIndexOf(m: RaftMessage): number {
   const isConfirmed = m.kind === 'reply' && m.method === 'appendEntries' && m.body.success;
   return isConfirmed ? lastIndexOf(m.args) : 0;
-}
-
-/** Proposes `count` commands to one node, and returns those that it accepted. */
-function proposeMany(workload: ReturnType<typeof raft>, node: NodeId, count: number): string[] {
-  const commands: string[] = [];
-  for (let i = 0; i < count; i++) {
-    const proposal = workload.propose(node);
-    if (proposal) commands.push(proposal.command);
-  }
-  return commands;
 }
 
 export const replication: readonly Scenario<RaftContract>[] = [
@@ -77,7 +72,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       const { leader } = workload.commit();
       const follower = firstFollowerOf(cluster, leader);
       cluster.partition([leader, follower]);
-      const commands = proposeMany(workload, leader, 3);
+      const commands = workload.proposeMany(leader, 3);
       workload.expectNoProgress(commands, 2000, `only ${leader} and ${follower} are connected`);
       cluster.heal();
       workload.commit();
@@ -126,7 +121,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
   {
     id: 'B5',
     title: 'entries of a cut-off leader are replaced by those that the majority committed',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: SCRIPTED,
     lookAt: 'what does a follower do with entries that conflict with the leader’s? (§5.3)',
@@ -134,7 +129,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       const workload = raft(cluster);
       const { leader } = workload.commit();
       cluster.isolate(leader);
-      const lost = proposeMany(workload, leader, 3);
+      const lost = workload.proposeMany(leader, 3);
       const rest = without(cluster.nodes, leader);
       workload.commit({ nodes: rest });
       workload.commit({ nodes: rest });
@@ -156,13 +151,13 @@ export const replication: readonly Scenario<RaftContract>[] = [
       const follower = firstFollowerOf(cluster, leader);
       cluster.partition([leader, follower]);
       for (let i = 0; i < 6; i++) {
-        proposeMany(workload, leader, 10);
+        workload.proposeMany(leader, 10);
         cluster.run(60);
       }
       const rest = without(cluster.nodes, leader, follower);
       cluster.partition(rest);
       const next = workload.elect(rest);
-      proposeMany(workload, next, 60);
+      workload.proposeMany(next, 60);
       workload.commit({ nodes: rest });
       // The next leader begins with nextIndex after its own 60 entries.
       const connectedNodes = without(cluster.nodes, next);
@@ -181,7 +176,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
   {
     id: 'B7',
     title: 'a long log of an old term does not win over a short log of a newer one',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: SCRIPTED,
     lookAt: 'which of two logs is more up to date? (§5.4.1, last paragraph)',
@@ -190,7 +185,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n1);
-      proposeMany(workload, n1, 10);
+      workload.proposeMany(n1, 10);
       workload.commit({ nodes: [n2, n3] });
       // n1 has the longer log and the follower has the newer one, so only the follower may win.
       const leader = workload.elect([n2, n3]);
@@ -273,7 +268,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
   {
     id: 'B10',
     title: 'a leader that is elected again counts nothing from its earlier term',
-    points: 2,
+    points: 1,
     nodes: 5,
     seeds: SCRIPTED,
     lookAt:
@@ -293,7 +288,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       cluster.filter((m) =>
         m.from === n2 && confirmedIndexOf(m) === end && ++replies === 1 ? lateMs : undefined,
       );
-      proposeMany(workload, n1, 10);
+      workload.proposeMany(n1, 10);
       cluster.runUntil(() => replies > 0, 2000);
       const lateAtMs = cluster.nowMs + lateMs;
       cluster.runUntil(() => replies > 1, 1500);
@@ -313,7 +308,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
         isCampaign(m) || (lastIndexIn(m) > 0 && m.to !== n3) ? 'drop' : undefined,
       );
       cluster.note(`${n1} leads again; what it takes now reaches ${n3} only`);
-      const commands = proposeMany(workload, n1, 4);
+      const commands = workload.proposeMany(n1, 4);
       const restMs = Math.max(600, lateAtMs + 300 - cluster.nowMs);
       workload.expectNoProgress(commands, restMs, `they reached only ${n3}: two of five have them`);
       cluster.filter(undefined);
@@ -323,7 +318,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
   {
     id: 'B11',
     title: 'a confirmed heartbeat does not confirm entries that the follower lacks',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: SCRIPTED,
     lookAt: 'what does success in a reply say, and about which index?',
@@ -334,7 +329,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       // n2 hears heartbeats and acknowledges them, but entries do not reach it; n3 is away.
       cluster.isolate(n3);
       dropEntriesTo(cluster, n2);
-      const commands = proposeMany(workload, n1, 4);
+      const commands = workload.proposeMany(n1, 4);
       workload.expectNoProgress(commands, 600, `no entry has left ${n1}`);
       cluster.filter(undefined);
       cluster.heal();
@@ -344,7 +339,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
   {
     id: 'B12',
     title: 'through random cuts, delays and duplicates all logs stay one log, and grow again',
-    points: 2,
+    points: 1,
     nodes: 5,
     seeds: RANDOM,
     lookAt: 'after each await: is this still the same term, and am I still its leader?',
@@ -413,7 +408,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a follower that missed more than one message can hold is brought back',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: COSTLY,
     lookAt: 'how much does one AppendEntries carry at most? (handout, The contract)',
     run(cluster) {
       const workload = raft(cluster);
@@ -457,7 +452,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n1);
-      const lost = proposeMany(workload, n1, 6);
+      const lost = workload.proposeMany(n1, 6);
       makeLeader(cluster, n2, [n2, n3]);
       for (let i = 0; i < 4; i++) workload.commit({ nodes: [n2, n3] });
       // n1 hears heartbeats, with the new commitIndex, but none of the new entries.
@@ -482,14 +477,102 @@ export const replication: readonly Scenario<RaftContract>[] = [
       cluster.isolate(n3);
       // The answers of n2 are so late that n1 sends the same again, and then all of them arrive.
       cluster.filter((m) => (m.from === n2 && m.kind === 'reply' ? 200 : undefined));
-      proposeMany(workload, n1, 4);
+      workload.proposeMany(n1, 4);
       cluster.run(1500);
       dropEntriesTo(cluster, n2);
-      const commands = proposeMany(workload, n1, 3);
+      const commands = workload.proposeMany(n1, 3);
       workload.expectNoProgress(commands, 600, `no entry has left ${n1} since`);
       cluster.filter(undefined);
       cluster.heal();
       workload.commit();
     },
+  },
+  {
+    id: 'B19',
+    title: 'whatever was lost or late, a follower catches up without a further command',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 5, 3, 4],
+    seeds: SCRIPTED,
+    lookAt: 'what makes the leader send again, when a message or its reply never arrives?',
+    run(cluster) {
+      raft(cluster).commit();
+      troubleMinority(cluster);
+    },
+  },
+  {
+    id: 'B20',
+    title: 'commands of any text and size reach a follower that was away for long',
+    points: 1,
+    nodes: 3,
+    seeds: { test: 1, grade: 5 },
+    lookAt: 'does anything depend on what a command says, on its length, or on how many wait?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { leader } = workload.commit();
+      const isolated = firstFollowerOf(cluster, leader);
+      const nodes = without(cluster.nodes, isolated);
+      cluster.isolate(isolated);
+      cluster.run(LONGEST_FAULT_MS);
+      const longest = workload.newCommand(LONGEST_COMMAND_CHARACTERS);
+      for (const command of ['', 'null', '0', 'same', 'same', AWKWARD_TEXT, longest])
+        workload.propose(leader, command);
+      workload.expectCaughtUp({ nodes });
+      workload.proposeMany(leader, BACKLOG_MAX);
+      workload.expectCaughtUp({ nodes });
+      cluster.heal();
+      workload.expectCaughtUp();
+    },
+  },
+  {
+    id: 'B21',
+    title: 'old entries that travel ahead of those of a new term are not committed by counting',
+    points: 1,
+    nodes: 3,
+    seeds: { test: 1, grade: 5 },
+    lookAt: 'does the first entry of a new leader always travel with all that come before it?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { n1, n2, n3 } = cluster.ids;
+      electAndCommit(cluster, n1);
+      cluster.isolate(n1);
+      for (let i = 0; i < 22; i++) workload.propose(n1, workload.newCommand(50_000));
+      // The last one fills a batch of most leaders, so that nothing newer travels with it.
+      workload.propose(n1, workload.newCommand(250_000));
+      const oldEnd = workload.state(n1)?.lastLogIndex ?? 0;
+      makeLeader(cluster, n2, [n2, n3], (m) => lastIndexIn(m) > 0);
+      workload.propose(n2);
+      cluster.note(`${n1} has more entries than one message holds, ${n2} one of a later term`);
+      // Until n1 goes back to where the logs agree, all gets through, and is refused.
+      const commonEnd = workload.state(n3)?.lastLogIndex ?? 0;
+      let hasGoneBack = false;
+      makeLeader(cluster, n1, [n1, n3], (m) => {
+        if (m.method !== 'appendEntries' || lastIndexIn(m) === 0) return false;
+        hasGoneBack ||= m.from === n1 && m.args.prevLogIndex <= commonEnd;
+        return hasGoneBack && lastIndexIn(m) > oldEnd;
+      });
+      cluster.note(`${n1} leads again; only its old entries reach ${n3}`);
+      cluster.run(500);
+      makeLeader(cluster, n2, [n2, n3]);
+      workload.commit({ nodes: [n2, n3] });
+    },
+  },
+  {
+    id: 'B22',
+    title: 'many short terms, whose entries reach few nodes, end in one log',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 5, 3, 4],
+    seeds: SWARM,
+    lookAt: 'what does this code assume of logs that differ in several terms? (Figures 7 and 8)',
+    ...shortTerms({ hasCrashes: false, hasSnapshots: false }),
+  },
+  {
+    id: 'B23',
+    title: 'under any mix of network faults, a connected majority commits',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'what if this message comes twice, never, or after one that was sent later?',
+    ...SWARMS.replication,
   },
 ];

@@ -1,18 +1,25 @@
 /** Part C: persistence. Terms, votes and entries survive crashes (Figure 2, persistent state). */
 
-import { planned, type Scenario } from 'faultlab';
+import { type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { actions, drawPlan } from '../checks/plans.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { CRASHES, crossDiskFaults, FAILED_FSYNCS, LOG_OCCASIONS } from '../checks/disk-faults.ts';
+import { holdingsOf } from '../checks/holdings.ts';
+import { expectCampaigns } from '../checks/leadership.ts';
+import { bounce } from '../checks/plans/hunt-actions.ts';
+import { shortTerms } from '../checks/plans/leader-changes.ts';
+import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import {
   crashWhileProposing,
   disarmAndRestartAll,
   dropCampaignsOf,
   electAndCommit,
+  firstFollowerOf,
   isCampaign,
   makeLeader,
 } from '../checks/steps.ts';
+import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 
@@ -40,6 +47,40 @@ function expectCountedWhenDurable(cluster: RaftCluster): void {
   cluster.restart(n2);
   cluster.heal();
   workload.commit();
+}
+
+/**
+ * While `node` writes its own vote, a candidate with a shorter log brings it a higher term. Nothing
+ * else reaches it afterwards, so its own timer must begin the next campaign.
+ */
+function interruptCandidate(cluster: RaftCluster, node: NodeId): void {
+  const workload = raft(cluster);
+  const rival = firstFollowerOf(cluster, node);
+  cluster.partition();
+  workload.propose(node);
+  cluster.run(100);
+  bounce(cluster, { node });
+  cluster.run(100);
+  const term = workload.termOf(node);
+  cluster.disk(node, { fsyncMs: 2000 });
+  const letCampaign = (candidate: NodeId) =>
+    cluster.filter((m) => {
+      const isHeard = m.from === candidate && (m.method === 'preVote' || m.to === node);
+      return m.kind === 'request' && !isHeard ? 'drop' : undefined;
+    });
+  letCampaign(node);
+  cluster.heal();
+  cluster.runUntil(() => workload.termOf(node) > term, 3000);
+  cluster.run(20);
+  cluster.disk(node, { fsyncMs: 1 });
+  letCampaign(rival);
+  cluster.runUntil(() => workload.termOf(node) > term + 1, 1500);
+  cluster.partition();
+  cluster.run(3000);
+  expectCampaigns(cluster, [node]);
+  cluster.filter(undefined);
+  cluster.heal();
+  workload.commit({ withinMs: 6000 });
 }
 
 export const persistence: readonly Scenario<RaftContract>[] = [
@@ -108,9 +149,9 @@ export const persistence: readonly Scenario<RaftContract>[] = [
   {
     id: 'C4',
     title: 'a crash between the disk and the reply breaks nothing, wherever it falls',
-    points: 2,
+    points: 1,
     nodes: 3,
-    seeds: { test: 12, grade: 60 },
+    seeds: { test: 6, grade: 60 },
     lookAt: 'in which order do the parts of your state reach the disk?',
     run(cluster) {
       const schedule = { rounds: 6, commands: 5, everyMs: 60, restMs: 100 };
@@ -127,7 +168,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a vote is remembered: a crash right after it does not allow a second one',
     points: 2,
     nodes: 5,
-    seeds: RANDOM,
+    seeds: { test: 15, grade: 100 },
     lookAt: 'where are currentTerm and votedFor when the vote leaves?',
     run(cluster) {
       const workload = raft(cluster);
@@ -157,7 +198,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
   {
     id: 'C6',
     title: 'a torn write at the end of a file is recognised, and is no reason to forget the rest',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: { test: 8, grade: 40 },
     lookAt: 'how does a node tell a record that was cut off from a whole one?',
@@ -187,6 +228,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       electAndCommit(cluster, n1);
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       cluster.isolate(n3);
+      holdingsOf(cluster).areRetriesVoid = true;
       cluster.failNextFsync(n2);
       const leader = workload.leader([n1, n2]) ?? n1;
       const commands = [1, 2, 3].map(() => {
@@ -213,7 +255,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
   {
     id: 'C8',
     title: 'leaders that crash at their first fsyncs do not lose what others hold',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: RANDOM,
     lookAt: 'what leaves the leader before its own write is durable, and who counts on it?',
@@ -228,7 +270,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
   {
     id: 'C9',
     title: 'through random crashes, cuts and clock jumps nothing committed is lost',
-    points: 2,
+    points: 1,
     nodes: 5,
     seeds: RANDOM,
     lookAt: 'is everything that this reply promises on the disk?',
@@ -287,6 +329,8 @@ export const persistence: readonly Scenario<RaftContract>[] = [
         workload.propose(n1);
         cluster.run(150);
       }
+      cluster.disk(n2, { fsyncMs: 60 });
+      workload.commit({ nodes: [n1, n2], withinMs: 6000 });
       cluster.disk(n2, { fsyncMs: 1 });
       cluster.heal();
       workload.commit();
@@ -317,7 +361,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       cluster.clockRate(n1, 1);
       cluster.disk(n1, { fsyncMs: 1 });
       cluster.restart(first);
-      workload.commit({ withinMs: 6000 });
+      interruptCandidate(cluster, workload.commit({ withinMs: 6000 }).leader);
     },
   },
   {
@@ -474,5 +518,43 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       electAndCommit(cluster, n1);
       expectCountedWhenDurable(cluster);
     },
+  },
+  {
+    id: 'C18',
+    title: 'through a long history of crashes at every kind of write, no promise is lost',
+    points: 1,
+    nodes: 3,
+    seeds: { test: 6, grade: 30 },
+    lookAt: 'what do the files look like after this crash, and after the next one?',
+    run: (cluster) =>
+      crossDiskFaults(cluster, { occasions: LOG_OCCASIONS, faults: CRASHES, rounds: 18 }),
+  },
+  {
+    id: 'C19',
+    title: 'whichever fsync fails, the node is silent until its next boot',
+    points: 1,
+    nodes: 3,
+    seeds: SCRIPTED,
+    lookAt: 'does every fsync report to the same place: of a vote, of entries, and at a boot?',
+    run: (cluster) =>
+      crossDiskFaults(cluster, { occasions: LOG_OCCASIONS, faults: FAILED_FSYNCS, rounds: 9 }),
+  },
+  {
+    id: 'C20',
+    title: 'many short terms, whose leaders and voters crash, end in one log',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 3, 5],
+    seeds: { test: 15, grade: 100 },
+    lookAt: 'is the log in the files the log in memory, also after entries were replaced?',
+    ...shortTerms({ hasCrashes: true, hasSnapshots: false }),
+  },
+  {
+    id: 'C21',
+    title: 'under any mix of faults of disks and network, nothing that was promised is lost',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'what can arrive while a write is under way, and which fsync does its reply wait for?',
+    ...SWARMS.persistence,
   },
 ];

@@ -3,8 +3,20 @@
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { actions, drawPlan } from '../checks/plans.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import {
+  CRASHES,
+  crossDiskFaults,
+  FAILED_FSYNCS,
+  SNAPSHOT_OCCASIONS,
+} from '../checks/disk-faults.ts';
+import { LONGEST_SNAPSHOT_CHARACTERS } from '../checks/envelope.ts';
+import { lastPositionOf } from '../checks/messages.ts';
+import { bounce } from '../checks/plans/hunt-actions.ts';
+import { shortTerms } from '../checks/plans/leader-changes.ts';
+import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { expectSecondSnapshotKept, expectSnapshotKept } from '../checks/snapshots.ts';
+import { machinesOf } from '../checks/state-machines.ts';
 import {
   crashWhileProposing,
   dropCampaignsOf,
@@ -14,20 +26,94 @@ import {
   lastIndexIn,
   makeLeader,
 } from '../checks/steps.ts';
-import type { RaftContract } from '../checks/types.ts';
+import { SWARMS } from '../checks/swarm.ts';
+import { troubleMinority } from '../checks/troubles.ts';
+import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
+
+const SHORT_TERMS = shortTerms({ hasCrashes: true, hasSnapshots: true });
+
+/** Lets a snapshot reach a follower that has none of its own there, and has applied further. */
+function overtakeSnapshot(cluster: RaftCluster): void {
+  const workload = raft(cluster);
+  const leader = workload.elect();
+  const follower = firstFollowerOf(cluster, leader);
+  const nodes = without(cluster.nodes, follower);
+  machinesOf(cluster).snapshotEvery = 0;
+  let isSent = false;
+  cluster.filter((m) => {
+    if (m.kind !== 'request' || m.to !== follower) return undefined;
+    if (m.method !== 'installSnapshot') return lastIndexIn(m) > 0 && !isSent ? 800 : undefined;
+    isSent = true;
+    return 1500;
+  });
+  workload.commit({ nodes });
+  machinesOf(cluster).takeSnapshot(leader);
+  cluster.note(
+    `entries to ${follower} are late, and the snapshot that follows them is later still`,
+  );
+  cluster.runUntil(() => isSent, 700);
+  workload.commit({ withinMs: 6000 });
+  cluster.filter(undefined);
+  cluster.run(1500);
+  workload.commit();
+}
+
+/** Lets a snapshot reach a follower that has confirmed entries beyond it, and has applied none. */
+function snapshotInsideLog(cluster: RaftCluster): void {
+  const workload = raft(cluster);
+  const { leader, index } = workload.commit();
+  const follower = firstFollowerOf(cluster, leader);
+  machinesOf(cluster).snapshotEvery = 0;
+  // The leader hears the follower for a while yet, through late replies to its heartbeats.
+  cluster.filter((m) => {
+    if (isCampaign(m)) return 'drop';
+    if (m.method !== 'appendEntries' || ![m.from, m.to].includes(follower)) return undefined;
+    if (m.kind === 'reply') return m.args.entries.length > 0 ? 'drop' : 300;
+    const committed = Math.min(m.body.leaderCommit, lastPositionOf(m.body).index);
+    return committed > index ? 'drop' : 3;
+  });
+  cluster.run(300);
+  const others = without(cluster.nodes, leader, follower);
+  // Nothing is committed until the follower has all four entries.
+  for (const node of others) cluster.pause(node);
+  workload.proposeMany(leader, 4);
+  cluster.runUntil(() => workload.state(follower)?.lastLogIndex === index + 4, 150);
+  for (const node of others) cluster.resume(node);
+  cluster.runUntil(() => workload.appliedUpTo(leader) >= index + 4, 500);
+  machinesOf(cluster).takeSnapshot(leader, { lag: 2 });
+  cluster.note(
+    `${leader} has a snapshot, and has not heard that ${follower} has entries beyond it`,
+  );
+  cluster.run(700);
+  cluster.filter(undefined);
+  workload.commit();
+}
+
+/** Reconnects a node that needs a snapshot, and crashes it as it confirms one. */
+function crashAtSnapshotReply(cluster: RaftCluster, node: NodeId): void {
+  cluster.disk(node, { fsyncMs: 60 });
+  cluster.onCrash(node, 'lose');
+  cluster.crashAt(node, 'send', 1, 'installSnapshot.reply');
+  cluster.heal();
+  cluster.runUntil(() => !cluster.isUp(node), 3000);
+  cluster.disarm(node);
+  cluster.disk(node, { fsyncMs: 1 });
+  cluster.restart(node);
+  raft(cluster).commit();
+}
 
 export const snapshots: readonly Scenario<RaftContract>[] = [
   {
     id: 'D1',
     title: 'entries that a snapshot covers are removed from the disk',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: SCRIPTED,
     lookAt: 'when is the part of the log that a snapshot replaces cut from the files?',
     run(cluster) {
       const workload = raft(cluster);
-      workload.snapshotEvery = 10;
+      machinesOf(cluster).snapshotEvery = 10;
       const leader = workload.elect();
       let proposed = 0;
       for (let i = 0; i < 10; i++) {
@@ -52,7 +138,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
           evidence: `the files of ${node} hold ${size} bytes; with a snapshot every ten entries, half of the ${proposed} bytes of all commands is more than enough`,
         });
       }
-      workload.expectSnapshotKept();
+      expectSnapshotKept(cluster);
     },
   },
   {
@@ -64,12 +150,18 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     lookAt: 'what does the leader send when nextIndex lies before its first entry? (Figure 13)',
     run(cluster) {
       const workload = raft(cluster);
-      workload.snapshotEvery = 5;
+      machinesOf(cluster).snapshotEvery = 5;
       const { leader } = workload.commit();
       const isolated = firstFollowerOf(cluster, leader);
       cluster.isolate(isolated);
       const rest = without(cluster.nodes, isolated);
       for (let i = 0; i < 14; i++) workload.commit({ nodes: rest });
+      if (cluster.seed % 4 === 0) {
+        machinesOf(cluster).snapshotCharacters = LONGEST_SNAPSHOT_CHARACTERS;
+        workload.commit({ nodes: rest });
+        for (const node of rest) machinesOf(cluster).takeSnapshot(node);
+        machinesOf(cluster).snapshotCharacters = 0;
+      }
       // Snapshots are delayed, so a leader that does not wait for the reply sends many copies.
       cluster.filter((m) =>
         m.kind === 'request' && m.method === 'installSnapshot' ? 400 : undefined,
@@ -84,20 +176,20 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         rule: 'A follower far behind gets a snapshot about once (Raft §7; handout, The contract)',
         evidence: `${sent} InstallSnapshot requests brought one follower back; at most 6 are expected`,
       });
-      workload.expectSnapshotKept();
+      expectSnapshotKept(cluster);
     },
   },
   {
     id: 'D3',
     title: 'a snapshot survives power loss, and so does what comes after it',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: { test: 6, grade: 30 },
     lookAt:
       'which files hold the snapshot and the rest of the log, and can one be newer than the other?',
     run(cluster) {
       const workload = raft(cluster);
-      workload.snapshotEvery = 4;
+      machinesOf(cluster).snapshotEvery = 4;
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       const commands: string[] = [];
       for (let round = 0; round < 4; round++) {
@@ -114,20 +206,20 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
           evidence: `${lost} was committed before power loss ${round + 1}, and is gone; ${workload.describe()}`,
         });
       }
-      workload.expectSnapshotKept();
+      expectSnapshotKept(cluster);
     },
   },
   {
     id: 'D4',
     title: 'an InstallSnapshot that comes late does not roll the state back',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: SCRIPTED,
     lookAt: 'what is a snapshot worth that ends before what has been applied already?',
     run(cluster) {
       const workload = raft(cluster);
       const { n1, n2, n3 } = cluster.ids;
-      workload.snapshotEvery = 5;
+      machinesOf(cluster).snapshotEvery = 5;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
       for (let i = 0; i < 12; i++) workload.commit({ nodes: [n1, n2] });
@@ -145,7 +237,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       }
       cluster.filter(undefined);
       workload.commit();
-      workload.expectSnapshotKept();
+      overtakeSnapshot(cluster);
+      expectSnapshotKept(cluster);
     },
   },
   {
@@ -153,24 +246,23 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a crash at any moment of taking or installing a snapshot loses nothing',
     points: 1,
     nodes: 3,
-    seeds: { test: 15, grade: 80 },
+    seeds: { test: 10, grade: 80 },
     lookAt: 'is there an instant at which neither the old files nor the new ones are complete?',
     run(cluster) {
-      const workload = raft(cluster);
-      workload.snapshotEvery = 4;
+      machinesOf(cluster).snapshotEvery = 4;
       const schedule = { rounds: 5, commands: 8, everyMs: 40, restMs: 150 };
       crashWhileProposing(cluster, schedule, (node) => {
         cluster.onCrash(node, cluster.draw.pick(['lose', 'torn', 'keep', 'seeded'] as const));
         const boundary = cluster.draw.pick(['fsync', 'write'] as const);
         cluster.crashAt(node, boundary, cluster.draw.int(1, 12));
       });
-      workload.expectSnapshotKept();
+      expectSnapshotKept(cluster);
     },
   },
   {
     id: 'D6',
     title: 'through random faults, snapshots and logs stay one history',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: RANDOM,
     lookAt: 'which index does each part of the code mean: that of the log, or that of the array?',
@@ -184,7 +276,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = raft(cluster);
       workload.recover();
-      workload.expectSnapshotKept();
+      expectSnapshotKept(cluster);
     },
   },
   {
@@ -202,7 +294,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       cluster.isolate(n3);
       for (let i = 0; i < 30; i++) workload.propose(n3);
       cluster.run(100);
-      workload.snapshotEvery = 5;
+      machinesOf(cluster).snapshotEvery = 5;
       makeLeader(cluster, n1, [n1, n2]);
       for (let i = 0; i < 14; i++) workload.commit({ nodes: [n1, n2] });
       // After the snapshot no entry reaches n3, because an AppendEntries would repair its log.
@@ -212,8 +304,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         return isSent && m.to === n3 && lastIndexIn(m) > 0 ? 'drop' : undefined;
       });
       cluster.heal();
-      const restores = workload.restoreCount;
-      if (cluster.runUntil(() => workload.restoreCount > restores, 3000)) {
+      const restores = machinesOf(cluster).restoreCount;
+      if (cluster.runUntil(() => machinesOf(cluster).restoreCount > restores, 3000)) {
         cluster.run(100);
         const ends = [n1, n3].map((node) => workload.state(node)?.lastLogIndex ?? 0);
         const [leaderEnd = 0, end = 0] = ends;
@@ -226,7 +318,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       }
       cluster.filter(undefined);
       workload.commit();
-      workload.expectSnapshotKept();
+      expectSnapshotKept(cluster);
     },
   },
   {
@@ -266,17 +358,17 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         `${n2} holds all up to ${longEnd}, ${n3} up to ${shortEnd}, and ${n1} hears of it later`,
       );
       // When n1 hears from n3, it commits eight and takes a snapshot, the next thing to reach n2.
-      workload.snapshotEvery = shortEnd;
+      machinesOf(cluster).snapshotEvery = shortEnd;
       cluster.run(1500);
       cluster.filter(undefined);
       // A leader that waits for replies before it sends more has committed in other steps.
-      if (!workload.hasSnapshots) workload.snapshotEvery = 1;
+      if (machinesOf(cluster).latestSnapshots.size === 0) machinesOf(cluster).snapshotEvery = 1;
       // What was committed since must be on n2 or on n3.
       cluster.crash(n1);
       workload.commit({ nodes: [n2, n3] });
       cluster.restart(n1);
-      workload.commit();
-      workload.expectSnapshotKept();
+      snapshotInsideLog(cluster);
+      expectSnapshotKept(cluster);
     },
   },
   {
@@ -291,7 +383,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
-      workload.snapshotEvery = 1;
+      machinesOf(cluster).snapshotEvery = 1;
       for (let i = 0; i < 3; i++) workload.commit({ nodes: [n1, n2] });
       cluster.run(100);
       cluster.crash(n1);
@@ -301,7 +393,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       cluster.run(1500);
       cluster.filter(undefined);
       workload.commit({ nodes: [n2, n3] });
-      workload.expectSnapshotKept();
+      expectSnapshotKept(cluster);
     },
   },
   {
@@ -314,22 +406,22 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = raft(cluster);
       const { n1, n2, n3 } = cluster.ids;
-      workload.snapshotEvery = 5;
+      machinesOf(cluster).snapshotEvery = 5;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
       for (let i = 0; i < 12; i++) workload.commit({ nodes: [n1, n2] });
       // No later snapshot may hide the loss of this one.
-      workload.snapshotEvery = 0;
-      cluster.disk(n3, { fsyncMs: 60 });
-      cluster.onCrash(n3, 'lose');
-      cluster.crashAt(n3, 'send', 1, 'installSnapshot.reply');
-      cluster.heal();
-      cluster.runUntil(() => !cluster.isUp(n3), 3000);
-      cluster.disarm(n3);
-      cluster.disk(n3, { fsyncMs: 1 });
-      cluster.restart(n3);
-      workload.commit();
-      workload.expectSnapshotKept();
+      machinesOf(cluster).snapshotEvery = 0;
+      crashAtSnapshotReply(cluster, n3);
+      // The extra boot shifts the numbers that a node may give to its files.
+      if (cluster.seed % 2 === 0) bounce(cluster, { node: n3 });
+      for (let round = 0; round < 6; round++) {
+        cluster.isolate(n3);
+        for (let i = 0; i < 2; i++) workload.commit({ nodes: [n1, n2] });
+        for (const node of [n1, n2]) machinesOf(cluster).takeSnapshot(node);
+        crashAtSnapshotReply(cluster, n3);
+      }
+      expectSnapshotKept(cluster);
     },
   },
   {
@@ -349,11 +441,72 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       const end = workload.appliedUpTo(n3) + 6;
       for (let i = 0; i < 6; i++) workload.propose(n1);
       cluster.runUntil(() => workload.appliedUpTo(n3) >= end, 2000);
-      workload.takeSnapshot(n3);
+      machinesOf(cluster).takeSnapshot(n3);
       cluster.run(100);
       cluster.filter(undefined);
       workload.commit();
-      workload.expectSnapshotKept();
+      expectSnapshotKept(cluster);
     },
+  },
+  {
+    id: 'D12',
+    title: 'whatever was lost or late, a follower that is behind the snapshot catches up',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 3, 5],
+    seeds: { test: 6, grade: 30 },
+    lookAt: 'what follows a snapshot that is lost, or is answered when there is a newer one?',
+    run(cluster) {
+      const { draw, nodes } = cluster;
+      raft(cluster).commit();
+      troubleMinority(cluster, {
+        afterCommand(leader) {
+          const node = draw.pick([leader, draw.pick(nodes)]);
+          if (draw.chance(0.6)) machinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, 2) });
+        },
+      });
+      for (let i = 0; i < 2; i++) raft(cluster).commit();
+      expectSecondSnapshotKept(cluster, draw.pick(nodes));
+    },
+  },
+  {
+    id: 'D13',
+    title: 'through a long history of crashes and failed fsyncs at snapshots, no promise is lost',
+    points: 1,
+    nodes: 3,
+    seeds: { test: 9, grade: 45 },
+    lookAt: 'which files count if the work on a snapshot ends here, and what do they hold?',
+    run(cluster) {
+      const faults = [...CRASHES, ...FAILED_FSYNCS];
+      machinesOf(cluster).snapshotCharacters = 100;
+      crossDiskFaults(cluster, { occasions: SNAPSHOT_OCCASIONS, faults, rounds: 20 });
+      raft(cluster).commit();
+      expectSecondSnapshotKept(cluster, cluster.draw.pick(cluster.nodes));
+    },
+  },
+  {
+    id: 'D14',
+    title: 'many short terms with snapshots and crashes end in one log',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 3, 5],
+    seeds: { test: 15, grade: 100 },
+    lookAt: 'what if two logs part just before a snapshot, at it, or just after it?',
+    ...SHORT_TERMS,
+    prepare(cluster) {
+      machinesOf(cluster).snapshotEvery = cluster.draw.pick([1, 2, 5]);
+    },
+    run(cluster) {
+      const [node = cluster.ids.n1] = SHORT_TERMS.run(cluster);
+      expectSecondSnapshotKept(cluster, node);
+    },
+  },
+  {
+    id: 'D15',
+    title: 'under any mix of faults, with snapshots at any time, all logs stay one log',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'which index, kept across an await or in a message, can a snapshot have overtaken?',
+    ...SWARMS.snapshots,
   },
 ];

@@ -1,20 +1,69 @@
 /** Part E: stable leaders under partial partitions, and ReadIndex reads (thesis §6.4, §9.6). */
 
-import { planned, type Scenario } from 'faultlab';
+import { type NodeId, planned, type Scenario, sortNodes } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { actions, drawPlan } from '../checks/plans.ts';
-import { expectReadServed, read } from '../checks/reads.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { expectSteppedDown, expectUndisturbed, usesPreVote } from '../checks/leadership.ts';
+import { actions, drawPlan } from '../checks/plans/steady.ts';
+import {
+  expectIndex,
+  expectReadServed,
+  expectReadsAnswered,
+  READ_WITHIN_MS,
+  type Read,
+  read,
+} from '../checks/reads.ts';
+import { COSTLY, RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import { electAndCommit, firstFollowerOf, isCampaign, makeLeader } from '../checks/steps.ts';
-import type { RaftContract } from '../checks/types.ts';
+import { SWARMS } from '../checks/swarm.ts';
+import { troubleMinority } from '../checks/troubles.ts';
+import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 import type { RequestVoteArgs } from '../contract.ts';
+
+/** The leader, and as many other nodes as still make no majority. */
+const withoutMajority = (cluster: RaftCluster, leader: NodeId) => [
+  leader,
+  ...without(cluster.nodes, leader).slice(0, Math.floor(cluster.nodes.length / 2) - 1),
+];
+
+/** Lets n1 win pre-votes, and loses its requests for votes. */
+function campaignUnheard(cluster: RaftCluster): void {
+  const { n1 } = cluster.ids;
+  cluster.filter((m) =>
+    isCampaign(m) && (m.from !== n1 || m.method === 'requestVote') ? 'drop' : undefined,
+  );
+  cluster.runUntil(() => raft(cluster).termOf(n1) >= 3, 4000);
+  cluster.note(`${n1} has campaigned in terms that the others have not heard of`);
+}
+
+/** Only its refusals can tell the leader of a lower term why n1 does not follow. */
+function returnWithHigherTerm(cluster: RaftCluster): void {
+  const { n1, n2, n3 } = cluster.ids;
+  campaignUnheard(cluster);
+  cluster.isolate(n1);
+  cluster.filter(undefined);
+  raft(cluster).commit({ nodes: [n2, n3] });
+  cluster.heal();
+  raft(cluster).commit();
+}
+
+/** n2 learns of a much higher term from one pre-vote reply, and the next reply says yes. */
+function refuseAheadOfMajority(cluster: RaftCluster): void {
+  const { n2, n3 } = cluster.ids;
+  campaignUnheard(cluster);
+  cluster.filter((m) => {
+    if (isCampaign(m)) return m.from === n2 ? undefined : 'drop';
+    return m.from === n3 ? 40 : undefined;
+  });
+  cluster.runUntil(() => raft(cluster).termOf(n2) > 0, 3000);
+  cluster.run(100);
+}
 
 export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
   {
     id: 'E1',
     title: 'a node that comes back after a long absence does not disturb the leader (pre-vote)',
-    points: 2,
+    points: 1,
     nodes: 3,
     seeds: SCRIPTED,
     lookAt: 'what happens to the term of a node that cannot win? (thesis §9.6)',
@@ -42,8 +91,9 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
   {
     id: 'E2',
     title: 'a leader that can be heard but hears nobody steps down (check-quorum)',
-    points: 2,
+    points: 1,
     nodes: 3,
+    sizes: [3, 5, 4],
     seeds: SCRIPTED,
     lookAt: 'how does a leader notice that nobody answers it? (thesis §6.2)',
     run(cluster) {
@@ -51,13 +101,15 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       const { leader } = workload.commit();
       const rest = without(cluster.nodes, leader);
       for (const node of rest) cluster.cut(node, leader);
-      const hasSteppedDown = () => workload.state(leader)?.role !== 'leader';
-      cluster.expect(cluster.runUntil(hasSteppedDown, 3000), {
-        ruleId: 'deaf-leader',
-        rule: 'A leader without answers from a majority steps down (check-quorum, thesis §6.2)',
-        evidence: `${leader} heard nobody for 3 s: ${workload.describe()}`,
-      });
+      expectSteppedDown(cluster, [leader]);
       workload.commit({ nodes: rest, withinMs: 5000 });
+      // The next leader hears no majority from its first moment on, only the rest of a minority.
+      cluster.heal();
+      const second = workload.commit().leader;
+      cluster.isolate(second);
+      const next = workload.elect(without(cluster.nodes, second));
+      cluster.partition(withoutMajority(cluster, next));
+      expectSteppedDown(cluster, [next]);
     },
   },
   {
@@ -107,7 +159,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       const leader = workload.elect();
       cluster.run(300);
       const end = workload.state(leader)?.lastLogIndex;
-      read(cluster, leader, 0);
+      read(cluster, leader);
       cluster.run(1000);
       cluster.expect(workload.state(leader)?.lastLogIndex === end, {
         kind: 'contract',
@@ -120,7 +172,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
   {
     id: 'E5',
     title: 'a deposed leader does not answer reads with old data',
-    points: 2,
+    points: 1,
     nodes: 5,
     seeds: SCRIPTED,
     lookAt: 'can a leader be deposed without noticing?',
@@ -129,10 +181,10 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       const { leader } = workload.commit();
       cluster.pause(leader);
       const rest = without(cluster.nodes, leader);
-      const { index } = workload.commit({ nodes: rest });
+      workload.commit({ nodes: rest });
       cluster.jumpClock(leader, -10_000);
       cluster.resume(leader);
-      const reads = [read(cluster, leader, index), read(cluster, leader, index)];
+      const reads = [read(cluster, leader), read(cluster, leader)];
       cluster.run(1500);
       const answered = reads.every(({ answer }) => answer !== undefined);
       cluster.expect(answered, {
@@ -156,17 +208,16 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       electAndCommit(cluster, n1);
       // n2 and n3 take the entry, but never hear that it is committed; n1 applies it and dies.
       const proposal = workload.propose(n1);
-      const index = proposal?.index ?? 0;
       cluster.runUntil(() => workload.isApplied(proposal?.command ?? '', [n1]), 1000);
       cluster.crash(n1);
       cluster.filter((m) =>
         m.kind === 'request' && m.method === 'appendEntries' ? 120 : undefined,
       );
       const next = workload.elect([n2, n3], 4000);
-      read(cluster, next, index);
+      read(cluster, next);
       for (let i = 0; i < 10; i++) {
         cluster.run(20);
-        read(cluster, next, index);
+        read(cluster, next);
       }
       cluster.filter(undefined);
       cluster.run(1500);
@@ -176,7 +227,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
   {
     id: 'E7',
     title: 'through one-way cuts, pauses and clock jumps no read is stale, and work continues',
-    points: 2,
+    points: 1,
     nodes: 5,
     seeds: RANDOM,
     lookAt: 'what does this leader know for sure at the moment it answers?',
@@ -242,6 +293,8 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = raft(cluster);
       const { n1, n2, n3 } = cluster.ids;
+      if (cluster.seed % 2 === 0) returnWithHigherTerm(cluster);
+      else refuseAheadOfMajority(cluster);
       electAndCommit(cluster, n1);
       cluster.isolate(n2);
       workload.commit({ nodes: [n1, n3] });
@@ -291,5 +344,101 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       });
       workload.commit({ nodes: rest });
     },
+  },
+  {
+    id: 'E12',
+    title: 'replies from before a read, or from a minority, do not confirm it',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 5, 4],
+    seeds: { test: 6, grade: 30 },
+    lookAt: 'when was the request sent whose reply counts for this read?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { leader } = workload.commit();
+      const friends = withoutMajority(cluster, leader);
+      const rest = without(cluster.nodes, ...friends);
+      // The leader's clock is slow, so that it is still waiting when the replies come.
+      const lateMs = 2500;
+      const arrivesMs = cluster.nowMs + lateMs;
+      cluster.clockRate(leader, 0.1);
+      cluster.filter((m) => (m.to === leader && rest.includes(m.from) ? lateMs : undefined));
+      if (cluster.seed % 2 === 0) read(cluster, leader);
+      workload.propose(leader);
+      cluster.run(120);
+      cluster.filter((m) =>
+        friends.includes(m.to) === friends.includes(m.from) ? undefined : 'drop',
+      );
+      cluster.note(
+        `${leader} hears no majority any more; replies of ${sortNodes(rest)} are still on their way`,
+      );
+      cluster.run(Math.max(0, arrivesMs - 50 - cluster.nowMs));
+      const successor = workload.leader(rest);
+      if (successor !== undefined) workload.propose(successor);
+      for (let i = 0; i < 4; i++) {
+        cluster.run(40);
+        read(cluster, leader);
+      }
+      cluster.run(300);
+      cluster.clockRate(leader, 1);
+      cluster.filter(undefined);
+      workload.commit();
+      for (const node of cluster.nodes) read(cluster, node);
+      expectReadsAnswered(cluster, cluster.nodes);
+      expectReadServed(cluster);
+    },
+  },
+  {
+    id: 'E13',
+    title: 'whatever happens to a minority, the leader stays and answers reads',
+    points: 1,
+    nodes: 3,
+    sizes: [3, 5, 5, 4],
+    seeds: SCRIPTED,
+    lookAt: 'what can a minority do to a leader, or keep from it?',
+    run(cluster) {
+      const first = raft(cluster).commit();
+      troubleMinority(cluster, {
+        afterCommand(leader) {
+          if (usesPreVote(cluster)) expectIndex(cluster, read(cluster, leader));
+        },
+        afterTrouble(what) {
+          if (usesPreVote(cluster)) expectUndisturbed(cluster, first, `then this was all: ${what}`);
+        },
+      });
+      expectReadServed(cluster);
+    },
+  },
+  {
+    id: 'E14',
+    title: 'a steady stream of commands and reads starves no read, and costs no election',
+    points: 1,
+    nodes: 3,
+    seeds: COSTLY,
+    lookAt: 'can a new read or command put off an older read, or a heartbeat, again and again?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const first = workload.commit();
+      const follower = firstFollowerOf(cluster, first.leader);
+      // The only follower that answers is always busy, so a read never finds the leader idle.
+      cluster.crash(follower);
+      cluster.network({ minMs: 6, typicalMs: 6, tailChance: 0 });
+      const reads: Read[] = [];
+      for (const endMs = cluster.nowMs + READ_WITHIN_MS + 100; cluster.nowMs < endMs; ) {
+        if (reads.length % 3 === 0) workload.propose(first.leader);
+        reads.push(read(cluster, first.leader));
+        cluster.run(5);
+      }
+      for (const each of reads) expectIndex(cluster, each);
+      expectUndisturbed(cluster, first, `only ${follower} has crashed`);
+    },
+  },
+  {
+    id: 'E15',
+    title: 'under any mix of network faults, every read is fresh and is answered',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'what is left of a pre-vote or a round of reads when the term or the role changes?',
+    ...SWARMS.reads,
   },
 ];

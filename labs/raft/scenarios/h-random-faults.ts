@@ -5,21 +5,19 @@
  */
 
 import { type Draw, type Hunt, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
 import { drawStep, type StepGenerators } from '../../kit/plans.ts';
-import { actions } from '../checks/hunts/actions.ts';
-import { expectOthersSteppedDown } from '../checks/hunts/check-quorum.ts';
+import { expectSteppedDown, usesPreVote } from '../checks/leadership.ts';
 import {
   drawFollowerFaults,
   expectLeaderUnchanged,
   followerActions,
-} from '../checks/hunts/follower-faults.ts';
-import {
-  drawLeaderChanges,
-  leadershipActions,
-  skewClocks,
-} from '../checks/hunts/leader-changes.ts';
-import { drawNode, FAULTS as SCENARIO_FAULTS } from '../checks/plans.ts';
-import { expectReadServed } from '../checks/reads.ts';
+} from '../checks/plans/follower-faults.ts';
+import { actions } from '../checks/plans/hunt-actions.ts';
+import { shortTerms } from '../checks/plans/leader-changes.ts';
+import { drawNode, FAULTS as SCENARIO_FAULTS } from '../checks/plans/steady.ts';
+import { expectReadServed, expectReadsAnswered } from '../checks/reads.ts';
+import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 
@@ -193,14 +191,14 @@ const partEHunt = {
   run(cluster) {
     const majority = recover(cluster);
     expectReadServed(cluster, majority);
-    expectOthersSteppedDown(cluster, majority);
+    if (!usesPreVote(cluster)) return;
+    const rest = without(cluster.nodes, ...majority).filter((node) => cluster.isUp(node));
+    expectSteppedDown(cluster, rest);
+    expectReadsAnswered(cluster, rest);
   },
 } satisfies Partial<Hunt>;
 
-function recoverSkewed(cluster: RaftCluster): void {
-  skewClocks(cluster);
-  recover(cluster);
-}
+const SHORT_TERMS = shortTerms({ hasCrashes: true, hasSnapshots: true });
 
 export const hunts: readonly Hunt<RaftContract>[] = [
   {
@@ -270,26 +268,23 @@ export const hunts: readonly Hunt<RaftContract>[] = [
   {
     ...baseHunt,
     id: 'H9',
-    title: 'short reigns among three nodes, whose entries reach few',
+    title: 'short terms among three nodes, whose entries reach few',
     nodes: 3,
-    ...planned(leadershipActions({ withPreVotes: false }), drawLeaderChanges),
-    run: recoverSkewed,
+    ...SHORT_TERMS,
   },
   {
     ...baseHunt,
     id: 'H10',
-    title: 'short reigns among five nodes, whose entries reach few',
+    title: 'short terms among five nodes, whose entries reach few',
     nodes: 5,
-    ...planned(leadershipActions({ withPreVotes: false }), drawLeaderChanges),
-    run: recoverSkewed,
+    ...SHORT_TERMS,
   },
   {
     ...partEHunt,
     id: 'H11',
-    title: 'pre-votes between short reigns',
+    title: 'pre-votes between short terms',
     nodes: 3,
-    ...planned(leadershipActions({ withPreVotes: true }), drawLeaderChanges),
-    run: recoverSkewed,
+    ...SHORT_TERMS,
   },
   {
     ...partEHunt,
@@ -305,5 +300,13 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     title: 'a node that is alone in its cluster',
     nodes: 1,
     ...planned(actions, (draw, ids) => withReads(draw, drawPlan(draw, ids, 6, SINGLE_NODE_FAULTS))),
+  },
+  { ...baseHunt, id: 'H14', title: 'any mix of short faults, without reads', ...SWARMS.snapshots },
+  { ...partEHunt, id: 'H15', title: 'any mix of short faults', ...SWARMS.brisk },
+  {
+    ...partEHunt,
+    id: 'H16',
+    title: 'any mix of faults, up to the limits of the contract',
+    ...SWARMS.wholeEnvelope,
   },
 ];

@@ -4,12 +4,13 @@
  */
 
 import type { Actions, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
-import { powerFailure } from '../../kit/faults.ts';
-import { without } from '../../kit/nodes.ts';
-import { drawStep, type StepGenerators } from '../../kit/plans.ts';
-import { read } from './reads.ts';
-import type { RaftCluster } from './types.ts';
-import { raft } from './workload.ts';
+import { powerFailure } from '../../../kit/faults.ts';
+import { without } from '../../../kit/nodes.ts';
+import { drawStep, type StepGenerators } from '../../../kit/plans.ts';
+import { readOnLeaders } from '../reads.ts';
+import { machinesOf } from '../state-machines.ts';
+import type { RaftCluster } from '../types.ts';
+import { raft } from '../workload.ts';
 
 /** Makes an action that targets the current leader, if there is one. */
 const onLeader =
@@ -21,7 +22,7 @@ const onLeader =
 export const actions = {
   propose: onLeader((cluster, leader) => raft(cluster).propose(leader)),
   snapshots(cluster, { every }: { every: number }) {
-    raft(cluster).snapshotEvery = every;
+    machinesOf(cluster).snapshotEvery = every;
   },
   isolateLeader: onLeader((cluster, leader) => cluster.isolate(leader)),
   leaderWithOne(cluster, { friend }: { friend: number }) {
@@ -40,13 +41,7 @@ export const actions = {
     if (leader !== undefined) cluster.crashAt(leader, 'fsync', after);
   },
   pauseLeader: onLeader((cluster, leader) => cluster.pause(leader)),
-  /** Issues a read to every node that claims to be leader. */
-  read(cluster) {
-    const workload = raft(cluster);
-    const committed = Math.max(0, ...workload.indexByCommand.values());
-    for (const node of cluster.nodes)
-      if (workload.state(node)?.role === 'leader') read(cluster, node, committed);
-  },
+  read: readOnLeaders,
   powerCycle: (cluster) => powerFailure(cluster),
   repair(cluster) {
     cluster.heal();

@@ -2,10 +2,10 @@
 
 import type { Actions, NodeId } from 'faultlab';
 import { restartAll } from '../../../kit/faults.ts';
-import { actions as scenarioActions } from '../plans.ts';
+import { readOnLeaders } from '../reads.ts';
 import type { RaftCluster } from '../types.ts';
 import { raft } from '../workload.ts';
-import { readActions } from './check-quorum.ts';
+import { actions as scenarioActions } from './steady.ts';
 
 interface NodeArgs {
   readonly node: NodeId;
@@ -19,7 +19,6 @@ export function bounce(cluster: RaftCluster, { node }: NodeArgs): void {
 
 export const actions = {
   ...scenarioActions,
-  ...readActions,
   oneWay: (cluster, { from, to }: { from: NodeId; to: NodeId }) => cluster.cut(from, to),
   slowDisk: (cluster, { node, fsyncMs }: NodeArgs & { fsyncMs: number }) =>
     cluster.disk(node, { fsyncMs }),
@@ -47,7 +46,7 @@ export const actions = {
   /** Reads right after the repair, before a resumed node has received any message. */
   repairAndRead(cluster) {
     scenarioActions.repair(cluster);
-    readActions.read(cluster);
+    readOnLeaders(cluster);
   },
   revive: (cluster) => restartAll(cluster),
 } satisfies Actions;

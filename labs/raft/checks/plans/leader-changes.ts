@@ -4,13 +4,14 @@
  * leaders do.
  */
 
-import type { Actions, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
+import { type Actions, type Draw, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
 import { restartAll } from '../../../kit/faults.ts';
 import { without } from '../../../kit/nodes.ts';
+import { expectCampaigns } from '../leadership.ts';
 import { lastIndexIn, lastIndexOf } from '../steps.ts';
 import type { RaftCluster } from '../types.ts';
-import { bounce, actions as scenarioActions } from './actions.ts';
-import { auditOf } from './audit.ts';
+import { raft } from '../workload.ts';
+import { bounce, actions as scenarioActions } from './hunt-actions.ts';
 
 interface Leadership {
   /** The only node whose requests arrive. Whether it is elected is for the others to decide. */
@@ -24,44 +25,40 @@ interface Leadership {
   readonly lateMs: number;
 }
 
-/** With `withPreVotes`, the audit checks pre-votes as well. */
-export const leadershipActions = ({ withPreVotes }: { withPreVotes: boolean }) =>
-  ({
-    ...scenarioActions,
-    reign(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: Leadership) {
-      const audit = auditOf(cluster);
-      const connectedNodes = [node, ...voters];
-      restartAll(cluster);
-      cluster.partition(connectedNodes);
-      for (const id of cluster.nodes)
-        cluster.clockRate(id, connectedNodes.includes(id) ? 1 : awayRate);
-      let confirmations = 0;
-      cluster.filter((m) => {
-        audit.observe(m);
-        if (withPreVotes) audit.observePreVote(m);
-        if (m.kind === 'reply') {
-          const isConfirmation = m.method === 'appendEntries' && lastIndexOf(m.args) > 0;
-          return lateMs > 0 && isConfirmation && confirmations++ % 2 === 0 ? lateMs : undefined;
-        }
-        const hasEntries = lastIndexIn(m) > 0 || m.method === 'installSnapshot';
-        return m.from !== node || (hasEntries && !reached.includes(m.to)) ? 'drop' : undefined;
-      });
-    },
-    /** Fails the next fsync. The node must stay silent until it is restarted after `forMs`. */
-    failingDisk(cluster, { node, forMs }: { node: NodeId; forMs: number }) {
-      cluster.failNextFsync(node);
-      cluster.after(forMs, () => {
-        cluster.disarm(node);
-        bounce(cluster, { node });
-      });
-    },
-  }) satisfies Actions;
+const leadershipActions = {
+  ...scenarioActions,
+  reign(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: Leadership) {
+    const connectedNodes = [node, ...voters];
+    restartAll(cluster);
+    cluster.partition(connectedNodes);
+    for (const id of cluster.nodes)
+      cluster.clockRate(id, connectedNodes.includes(id) ? 1 : awayRate);
+    let confirmations = 0;
+    cluster.filter((m) => {
+      if (m.kind === 'reply') {
+        const isConfirmation = m.method === 'appendEntries' && lastIndexOf(m.args) > 0;
+        return lateMs > 0 && isConfirmation && confirmations++ % 2 === 0 ? lateMs : undefined;
+      }
+      const hasEntries = lastIndexIn(m) > 0 || m.method === 'installSnapshot';
+      return m.from !== node || (hasEntries && !reached.includes(m.to)) ? 'drop' : undefined;
+    });
+  },
+  /** Fails the next fsync. The node must stay silent until it is restarted after `forMs`. */
+  failingDisk(cluster, { node, forMs }: { node: NodeId; forMs: number }) {
+    cluster.failNextFsync(node);
+    cluster.after(forMs, () => {
+      cluster.disarm(node);
+      bounce(cluster, { node });
+    });
+  },
+} satisfies Actions;
 
-type LeadershipStep = StepOf<ReturnType<typeof leadershipActions>>;
+type LeadershipStep = StepOf<typeof leadershipActions>;
 
 const LEADER_CHANGES = 8;
+const SLOW_TIMERS_MS = 2500;
 
-export function drawLeaderChanges(draw: Draw, ids: NodeIds): LeadershipStep[] {
+function drawLeaderChanges(draw: Draw, ids: NodeIds): LeadershipStep[] {
   const nodes = Object.values<NodeId>(ids);
   const quorumPeers = Math.floor(nodes.length / 2);
   const steps: LeadershipStep[] = [];
@@ -107,11 +104,48 @@ function drawCrash(draw: Draw, node: NodeId, startMs: number, burstMs: number): 
   ];
 }
 
-/** Makes wall clocks jump and one node always time out first, before the cluster must recover. */
-export function skewClocks(cluster: RaftCluster): void {
+/**
+ * Checks that every node is ready to campaign, wherever the plan has left it. Then wall clocks jump
+ * and one node always times out first, and a majority, which is returned, must recover.
+ */
+function recoverSkewed(cluster: RaftCluster): readonly NodeId[] {
+  cluster.partition();
+  cluster.filter(undefined);
+  for (const node of cluster.nodes) {
+    cluster.clockRate(node, 1);
+    cluster.disk(node, { fsyncMs: 1 });
+    cluster.disarm(node);
+  }
+  // A timer keeps the clock rate at which it was set, so it may run for some seconds yet.
+  if (cluster.draw.chance(0.3)) {
+    cluster.run(SLOW_TIMERS_MS);
+    expectCampaigns(
+      cluster,
+      cluster.nodes.filter((node) => cluster.isUp(node)),
+    );
+  }
   const fastest = cluster.draw.pick(cluster.nodes);
   for (const node of cluster.nodes) {
     cluster.clockRate(node, node === fastest ? 2 : 1);
     cluster.jumpClock(node, cluster.draw.int(-60_000, 60_000));
   }
+  return raft(cluster).recover();
+}
+
+/** The plan and the end of a scenario or hunt of short terms. */
+export function shortTerms({
+  hasCrashes,
+  hasSnapshots,
+}: {
+  hasCrashes: boolean;
+  hasSnapshots: boolean;
+}) {
+  const isWanted = (step: LeadershipStep) =>
+    step.do === 'snapshots'
+      ? hasSnapshots
+      : hasCrashes || step.do === 'reign' || step.do === 'burst';
+  return {
+    ...planned(leadershipActions, (draw, ids) => drawLeaderChanges(draw, ids).filter(isWanted)),
+    run: recoverSkewed,
+  };
 }

@@ -6,11 +6,12 @@
 import type { Actions, Draw, NodeId, StepOf } from 'faultlab';
 import { healAll } from '../../../kit/faults.ts';
 import { formatSeconds } from '../../../kit/format.ts';
+import { expectUndisturbed, usesPreVote } from '../leadership.ts';
+import { machinesOf } from '../state-machines.ts';
 import { firstFollowerOf } from '../steps.ts';
 import type { RaftCluster, RaftMessage } from '../types.ts';
 import { ELECTION_WITHIN_MS, raft } from '../workload.ts';
-import { actions as scenarioActions } from './actions.ts';
-import { usesPreVote } from './check-quorum.ts';
+import { actions as scenarioActions } from './hunt-actions.ts';
 
 /** The leader and the follower, fixed at the first fault. Undefined if there was no leader. */
 function rolesOf(cluster: RaftCluster) {
@@ -18,7 +19,7 @@ function rolesOf(cluster: RaftCluster) {
     const leader = raft(cluster).leader();
     if (leader === undefined) return { roles: undefined };
     const follower = firstFollowerOf(cluster, leader);
-    const term = raft(cluster).state(leader)?.term;
+    const term = raft(cluster).termOf(leader);
     return { roles: { leader, follower, term, sinceMs: cluster.nowMs } };
   }).roles;
 }
@@ -67,9 +68,9 @@ export const followerActions = {
     cluster.network({ dropChance }, { from: leader, to: follower });
     cluster.network({ dropChance }, { from: follower, to: leader });
   }),
-  snapshotOfFollower: withRoles<object>((cluster, follower) => {
-    if (raft(cluster).appliedUpTo(follower) > 0) raft(cluster).takeSnapshot(follower);
-  }),
+  snapshotOfFollower: withRoles<object>((cluster, follower) =>
+    machinesOf(cluster).takeSnapshot(follower),
+  ),
   setClocks: withRoles((cluster, _, __, { ms }: { ms: number }) => {
     for (const node of cluster.nodes) cluster.jumpClock(node, ms);
   }),
@@ -127,12 +128,8 @@ export function expectLeaderUnchanged(cluster: RaftCluster): void {
   for (const node of cluster.nodes) cluster.disarm(node);
   followerActions.lossyLink(cluster, { dropChance: 0 });
   healAll(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
-  const { leader } = workload.commit({ withinMs: 6000 });
+  workload.commit({ withinMs: 6000 });
   if (roles === undefined || roles.sinceMs < ELECTION_WITHIN_MS || !usesPreVote(cluster)) return;
-  cluster.expect(workload.state(leader)?.term === roles.term, {
-    ruleId: 'disturbed',
-    rule: 'A leader that a majority hears stays leader (thesis §4.2.3, §6.2, §9.6)',
-    evidence: `${roles.leader} led term ${roles.term} at ${formatSeconds(roles.sinceMs)}, and only ${roles.follower} has been in trouble since; now: ${workload.describe()}`,
-    lookAt: 'who began the next term, and why did the leader resign, or another node help?',
-  });
+  const what = `only ${roles.follower} has been in trouble since ${formatSeconds(roles.sinceMs)}`;
+  expectUndisturbed(cluster, roles, what);
 }

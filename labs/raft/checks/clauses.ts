@@ -1,0 +1,276 @@
+/**
+ * The contract, from which the handout's rules are generated. Invariants check safety at every
+ * event. The other clauses say here how a swarm checks them.
+ */
+
+import type { NodeId, SimulatedClause } from 'faultlab';
+import { powerFailure } from '../../kit/faults.ts';
+import {
+  connectedMajorities,
+  deafNodes,
+  nodesWithoutQuorum,
+  undisturbedMajority,
+} from './connectivity.ts';
+import { BACKLOG_MAX, LONGEST_SNAPSHOT_CHARACTERS } from './envelope.ts';
+import { holdingsOf } from './holdings.ts';
+import { SILENT_WITHIN_MS } from './invariants/durability.ts';
+import {
+  expectAgreedLeader,
+  expectCalm,
+  expectCampaigns,
+  expectSteppedDown,
+  REQUESTS_PER_SECOND_MAX,
+  STEP_DOWN_WITHIN_MS,
+  usesPreVote,
+} from './leadership.ts';
+import { expectReadServed, expectReadsAnswered } from './reads.ts';
+import { expectSecondSnapshotKept } from './snapshots.ts';
+import type { RaftCluster, RaftContract } from './types.ts';
+import { LATE_COMMIT_WITHIN_MS, LATE_ELECTION_WITHIN_MS, raft } from './workload.ts';
+
+export type RaftClause = SimulatedClause<RaftContract>;
+
+const WITH_DISKS = 'In parts C and D, and in hunts';
+const WHILE_CONNECTED = 'While a majority is connected';
+const IN_PART_E = 'In part E';
+const WITHOUT_FAULTS = 'On a calm network';
+
+/** Runs a check on the majority that nobody disturbs, both during faults and after them. */
+const onConnectedMajority = (
+  check: (cluster: RaftCluster, nodes: readonly NodeId[]) => void,
+): Pick<RaftClause, 'whileFaulty' | 'afterRecovery'> => ({
+  whileFaulty(cluster, connectivity) {
+    const majority = undisturbedMajority(cluster, connectivity);
+    if (majority !== undefined) check(cluster, majority);
+  },
+  afterRecovery: (cluster) => check(cluster, cluster.nodes),
+});
+
+const SAFETY: readonly RaftClause[] = [
+  {
+    id: 'election-safety',
+    text: 'A term has at most one leader, which has the votes of a majority.',
+    rules: ['election-safety', 'leader-without-majority'],
+  },
+  {
+    id: 'one-vote',
+    text: 'A node votes once in a term, and `votedFor` stays set for the rest of it.',
+    rules: ['one-vote-per-term', 'vote-forgotten'],
+  },
+  {
+    id: 'election-restriction',
+    text: 'A candidate names its last entry. It gets no vote from a log that is more up to date.',
+    rules: ['vote-for-older-log', 'wrong-last-entry'],
+  },
+  {
+    id: 'terms',
+    text: 'Terms only grow. A request of an older term is refused, and a reply has the current term.',
+    rules: ['stale-term'],
+  },
+  {
+    id: 'log-matching',
+    text: 'Logs match, and a leader only appends. A follower deletes an entry exactly if it conflicts, or follows one that does.',
+    rules: [
+      'log-matching',
+      'leader-append-only',
+      'confirmed-entry-gone',
+      'conflict-kept',
+      'replaced-entries-kept',
+      'conflicting-rest-kept',
+    ],
+  },
+  {
+    id: 'commitment',
+    text: 'An entry is applied only when it is committed (§5.3, §5.4.2).',
+    rules: ['committed-without-majority', 'old-term-committed', 'commits-too-far'],
+  },
+  {
+    id: 'state-machine-safety',
+    text: 'Every later leader has it, and no node applies another at its index.',
+    rules: ['leader-completeness', 'state-machine-safety'],
+  },
+  {
+    id: 'order',
+    text: 'In each life, a node applies index after index. A `restore` never goes back.',
+    rules: ['apply-in-order', 'restore-goes-back'],
+  },
+  {
+    id: 'proposals',
+    text: 'Only a leader accepts a command. It is applied unchanged, whatever its text, and only where `propose` said.',
+    rules: ['wrong-place', 'command-changed'],
+  },
+  {
+    id: 'snapshot-content',
+    text: `A snapshot is restored with its own index, term and data, of up to ${LONGEST_SNAPSHOT_CHARACTERS.toLocaleString('en')} characters.`,
+  },
+  {
+    id: 'reports',
+    text: 'Messages have the fields of Figure 2, and `inspect()` is never behind them.',
+    rules: ['well-formed', 'inspect-outdated'],
+  },
+];
+
+export const durability: RaftClause = {
+  id: 'durability',
+  when: WITH_DISKS,
+  text: 'Whatever a reply promises is durable when the reply leaves, and is there after any crash: term, vote, entries and snapshot.',
+  rules: ['durable-before-reply', 'durability', 'term-monotonic'],
+  afterRecovery(cluster) {
+    powerFailure(cluster);
+    raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+  },
+};
+
+const durableCommits: RaftClause = {
+  id: 'committed-before-durable',
+  when: WITH_DISKS,
+  text: 'A committed entry is durable on a majority. That goes for the copy of the leader, too.',
+};
+
+/** A node that is silent as it should be owes no progress, so it gets its next boot first. */
+function rebootSilentNodes(cluster: RaftCluster, nodes: readonly NodeId[]): void {
+  for (const node of nodes) {
+    if (holdingsOf(cluster).failedFsyncAtMs(node) === undefined) continue;
+    cluster.crash(node);
+    cluster.restart(node);
+  }
+}
+
+export const silence: RaftClause = {
+  id: 'not-silent',
+  when: WITH_DISKS,
+  text: `From ${SILENT_WITHIN_MS} ms after an fsync has failed, a node sends nothing until its next boot.`,
+  whileFaulty: (cluster, { running }) => rebootSilentNodes(cluster, running),
+  afterRecovery: (cluster) => rebootSilentNodes(cluster, cluster.nodes),
+};
+
+export const snapshotsKept: RaftClause = {
+  id: 'snapshot-forgotten',
+  when: WITH_DISKS,
+  text: 'A snapshot that is handed to a node whose disk works is durable within 1 s.',
+  afterRecovery(cluster) {
+    for (let i = 0; i < 2; i++) raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+    expectSecondSnapshotKept(cluster, cluster.draw.pick(cluster.nodes));
+  },
+};
+
+export const campaigns: RaftClause = {
+  id: 'no-campaign',
+  text: 'A node that does not lead, and hears nobody, asks for votes at least every 3 s.',
+  whileFaulty: (cluster, connectivity) => expectCampaigns(cluster, deafNodes(connectivity)),
+};
+
+export const election: RaftClause = {
+  id: 'election',
+  when: WHILE_CONNECTED,
+  text: 'It has a leader within 3 s, or 5 s after the worst of the faults. Its other nodes follow within 0.5 s, and an old leader within 2 s.',
+  rules: ['no-leader', 'not-followed', 'two-leaders-stay'],
+  ...onConnectedMajority((cluster, nodes) => {
+    expectAgreedLeader(cluster, nodes, LATE_ELECTION_WITHIN_MS);
+  }),
+};
+
+export const commits: RaftClause = {
+  id: 'commits',
+  when: WHILE_CONNECTED,
+  text: `All its nodes apply a command within 4 s, or 6 s after the worst of the faults. That needs no further command, and holds for a node that is ${BACKLOG_MAX} commands behind.`,
+  rules: ['no-commit', 'not-applied-everywhere'],
+  ...onConnectedMajority((cluster, nodes) => {
+    raft(cluster).expectCaughtUp({ nodes, withinMs: LATE_COMMIT_WITHIN_MS });
+    raft(cluster).commit({ nodes, withinMs: LATE_COMMIT_WITHIN_MS });
+  }),
+};
+
+export const stability: RaftClause = {
+  id: 'stability',
+  when: IN_PART_E,
+  text: 'A leader that exchanges messages with a majority stays leader, whatever happens to the other nodes. A connected majority commits, whoever else can reach it.',
+  rules: ['disturbed', 'leader-flapping'],
+  whileFaulty(cluster, connectivity) {
+    if (!usesPreVote(cluster) || connectedMajorities(cluster, connectivity).length === 0) return;
+    const withinMs = STEP_DOWN_WITHIN_MS + LATE_COMMIT_WITHIN_MS;
+    raft(cluster).commit({ nodes: connectivity.running, on: [], withinMs });
+  },
+};
+
+const preVotes: RaftClause = {
+  id: 'hopeless-term',
+  when: IN_PART_E,
+  text: 'A node begins a new term only after pre-votes of a majority, which compare the logs.',
+};
+
+export const checkQuorum: RaftClause = {
+  id: 'deaf-leader',
+  when: IN_PART_E,
+  text: 'A leader that does not hear a majority resigns within 3 s.',
+  whileFaulty(cluster, connectivity) {
+    if (!usesPreVote(cluster)) return;
+    const cutOff = nodesWithoutQuorum(cluster, connectivity);
+    expectSteppedDown(cluster, cutOff);
+    expectReadsAnswered(cluster, cutOff);
+  },
+};
+
+const freshReads: RaftClause = {
+  id: 'fresh-reads',
+  when: IN_PART_E,
+  text: 'The index of a read covers all that was committed before the call. A majority has answered the leader since the call: there are no leases.',
+  rules: ['stale-read', 'unconfirmed-read'],
+};
+
+export const reads: RaftClause = {
+  id: 'reads',
+  when: IN_PART_E,
+  text: 'A leader with a majority answers a read within 1 s, and applies up to its index within 1 s more. It adds no entry for it. A deposed leader answers within 1.5 s, with null.',
+  rules: ['no-read', 'read-never-served', 'read-not-answered', 'read-writes'],
+  ...onConnectedMajority((cluster, nodes) => {
+    expectReadsAnswered(cluster, nodes);
+    expectReadServed(cluster, nodes);
+  }),
+};
+
+export const calm: RaftClause = {
+  id: 'calm',
+  when: WITHOUT_FAULTS,
+  text: `The leader stays, also when wall clocks are set. Three idle nodes send at most ${REQUESTS_PER_SECOND_MAX} requests a second (A2).`,
+  rules: ['needless-election', 'too-many-messages'],
+  afterRecovery: (cluster) => expectCalm(cluster, 700),
+};
+
+const COSTS: readonly RaftClause[] = [
+  { id: 'slow-commit', text: 'A command is committed within 20 ms on average (B13).' },
+  {
+    id: 'slow-catch-up',
+    text: 'A log that is 60 entries astray agrees again after at most 100 AppendEntries (B6).',
+  },
+  {
+    id: 'too-many-bytes',
+    text: 'For ten large commands, AppendEntries carry at most 3 × their bytes × the followers (B9).',
+  },
+  {
+    id: 'log-too-large',
+    text: 'With a snapshot every ten entries, the files of a node hold at most half of the commands (D1).',
+  },
+  {
+    id: 'snapshots-sent',
+    text: 'At most 6 InstallSnapshot requests bring back a follower that is behind the snapshot (D2).',
+  },
+].map((clause) => ({ ...clause, when: WITHOUT_FAULTS }));
+
+export const CLAUSES: readonly RaftClause[] = [
+  ...SAFETY,
+  campaigns,
+  durability,
+  durableCommits,
+  silence,
+  snapshotsKept,
+  election,
+  commits,
+  calm,
+  ...COSTS,
+  stability,
+  preVotes,
+  checkQuorum,
+  freshReads,
+  reads,
+];

@@ -1,0 +1,32 @@
+/** The text of commands. The first word of one is its name, and the rest is padding. */
+
+import type { Command } from '../contract.ts';
+
+/** What breaks a format that splits at a separator, or that takes characters for bytes. */
+export const AWKWARD_TEXT = 'ü\n"a\\n", \t€\r\n\0|😀\u2028}] \n';
+
+const SHOWN_CHARACTERS_MAX = 30;
+
+export function nameOf(command: Command): string {
+  const end = command.indexOf(' ');
+  return end < 0 ? command : command.slice(0, end);
+}
+
+/** Longer texts are ASCII, which the simulated disk handles several times faster. */
+const AWKWARD_CHARACTERS_MAX = 10_000;
+
+/** Pads a text to `characters` in all. */
+export function padded(text: string, characters: number): string {
+  const awkward = characters <= AWKWARD_CHARACTERS_MAX ? AWKWARD_TEXT : '';
+  return `${text} ${awkward}`.padEnd(characters, 'x');
+}
+
+/** A command in one short line. */
+export function formatCommand(command: Command | null): string {
+  if (command === null) return 'no-op';
+  if (typeof command !== 'string') return String(JSON.stringify(command));
+  const start = command.slice(0, SHOWN_CHARACTERS_MAX);
+  const [name] = /^[a-z]+\d+/.exec(start) ?? [];
+  const text = name ?? JSON.stringify(start);
+  return (name ?? start) === command ? text : `${text}… (${command.length} characters)`;
+}

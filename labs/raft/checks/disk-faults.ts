@@ -1,0 +1,245 @@
+/**
+ * Crosses each occasion on which a node writes with each way in which that can go wrong: a crash at
+ * one of its writes, fsyncs or replies, or an fsync that fails. All happen in one long run, so that
+ * each recovery builds on the files that earlier ones have left.
+ */
+
+import type { NodeId } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import { holdingsOf } from './holdings.ts';
+import { SILENT_WITHIN_MS } from './invariants/durability.ts';
+import { machinesOf } from './state-machines.ts';
+import { dropCampaignsOf, isCampaign } from './steps.ts';
+import type { RaftCluster } from './types.ts';
+import { LATE_COMMIT_WITHIN_MS, raft } from './workload.ts';
+
+interface Roles {
+  readonly leader: NodeId;
+  readonly follower: NodeId;
+}
+
+export interface Occasion {
+  /** What the victim is about to do. */
+  readonly text: string;
+  readonly victim: keyof Roles;
+  /** The type of message with which the victim says that it has done so. */
+  readonly message: string;
+  /** Runs before the fault is armed. */
+  prepare?(cluster: RaftCluster, roles: Roles): void;
+  /** Runs just after. */
+  begin?(cluster: RaftCluster, roles: Roles): void;
+  /** The disk is used only after an election timeout, or a leader's next attempt. */
+  readonly isSlow?: boolean;
+}
+
+/** The fault strikes at the `nth` such operation of the occasion. */
+export interface DiskFault {
+  readonly at: 'write' | 'fsync' | 'send' | 'failed fsync';
+  readonly nth: number;
+}
+
+const faultsAt = (at: DiskFault['at'], count: number): DiskFault[] =>
+  Array.from({ length: count }, (_, i) => ({ at, nth: i + 1 }));
+
+export const CRASHES = [...faultsAt('write', 4), ...faultsAt('fsync', 3), ...faultsAt('send', 2)];
+export const FAILED_FSYNCS = faultsAt('failed fsync', 3);
+
+/** Cuts the leader off with entries of its own, which the others replace by fewer. */
+function strandLeader(cluster: RaftCluster, { leader }: Roles): void {
+  const workload = raft(cluster);
+  cluster.isolate(leader);
+  workload.proposeMany(leader, 6);
+  workload.commit({ nodes: without(cluster.nodes, leader) });
+}
+
+function leaveFollowerBehind(cluster: RaftCluster, { follower }: Roles): void {
+  cluster.isolate(follower);
+  for (let i = 0; i < 2; i++) raft(cluster).commit({ nodes: without(cluster.nodes, follower) });
+}
+
+function compactAllBut(cluster: RaftCluster, excluded: NodeId): void {
+  for (const node of without(cluster.nodes, excluded)) machinesOf(cluster).takeSnapshot(node);
+}
+
+/** Leaves an entry in the logs that the follower has confirmed, and does not know to be committed. */
+function addUncommittedEntry(cluster: RaftCluster, { leader, follower }: Roles): void {
+  const workload = raft(cluster);
+  const index = workload.propose(leader)?.index ?? 0;
+  cluster.runUntil(() => (workload.state(follower)?.lastLogIndex ?? 0) >= index, 50);
+  cluster.run(2);
+}
+
+const takeSnapshot = (cluster: RaftCluster, node: NodeId) =>
+  machinesOf(cluster).takeSnapshot(node, { lag: cluster.draw.pick([0, 0, 1, 3]) });
+
+const heal = (cluster: RaftCluster) => cluster.heal();
+const APPEND_REPLY = 'appendEntries.reply';
+const SNAPSHOT_REPLY = 'installSnapshot.reply';
+
+const BOOT: Occasion = {
+  text: 'boots',
+  victim: 'follower',
+  message: APPEND_REPLY,
+  prepare: (cluster, { follower }) => cluster.crash(follower),
+  begin: (cluster, { follower }) => cluster.restart(follower),
+};
+
+export const LOG_OCCASIONS: readonly Occasion[] = [
+  { text: 'takes entries', victim: 'follower', message: APPEND_REPLY },
+  { text: 'takes commands', victim: 'leader', message: 'appendEntries' },
+  {
+    text: 'votes',
+    victim: 'follower',
+    message: 'requestVote.reply',
+    isSlow: true,
+    begin(cluster, { leader, follower }) {
+      cluster.isolate(leader);
+      dropCampaignsOf(cluster, follower);
+    },
+  },
+  {
+    text: 'campaigns',
+    victim: 'follower',
+    message: 'appendEntries',
+    isSlow: true,
+    begin(cluster, { leader, follower }) {
+      cluster.isolate(leader);
+      cluster.filter((m) => (isCampaign(m) && m.from !== follower ? 'drop' : undefined));
+    },
+  },
+  {
+    text: 'replaces entries',
+    victim: 'leader',
+    message: APPEND_REPLY,
+    isSlow: true,
+    prepare: strandLeader,
+    begin: heal,
+  },
+  BOOT,
+];
+
+export const SNAPSHOT_OCCASIONS: readonly Occasion[] = [
+  {
+    text: 'takes a snapshot',
+    victim: 'follower',
+    message: APPEND_REPLY,
+    prepare: addUncommittedEntry,
+    begin: (cluster, { follower }) => takeSnapshot(cluster, follower),
+  },
+  {
+    text: 'takes a snapshot as leader',
+    victim: 'leader',
+    message: 'appendEntries',
+    prepare: addUncommittedEntry,
+    begin: (cluster, { leader }) => takeSnapshot(cluster, leader),
+  },
+  {
+    text: 'installs a snapshot',
+    victim: 'follower',
+    message: SNAPSHOT_REPLY,
+    isSlow: true,
+    prepare(cluster, roles) {
+      leaveFollowerBehind(cluster, roles);
+      compactAllBut(cluster, roles.follower);
+    },
+    begin: heal,
+  },
+  {
+    text: 'installs a snapshot in place of its own entries',
+    victim: 'leader',
+    message: SNAPSHOT_REPLY,
+    isSlow: true,
+    prepare(cluster, roles) {
+      strandLeader(cluster, roles);
+      compactAllBut(cluster, roles.leader);
+    },
+    begin: heal,
+  },
+  BOOT,
+];
+
+/** Tries `rounds` of all pairs of an occasion and a fault. Consecutive seeds share them out. */
+export function crossDiskFaults(
+  cluster: RaftCluster,
+  options: {
+    readonly occasions: readonly Occasion[];
+    readonly faults: readonly DiskFault[];
+    readonly rounds: number;
+  },
+): void {
+  const { occasions, faults, rounds } = options;
+  const pairs = faults.flatMap((fault) => occasions.map((occasion) => ({ occasion, fault })));
+  const first = ((cluster.seed - 1) * rounds) % pairs.length;
+  const share = [...pairs, ...pairs].slice(first, first + rounds);
+  for (const { occasion, fault } of cluster.draw.shuffle(share))
+    playRound(cluster, occasion, fault);
+  raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+}
+
+const HEALTHY_DISK = { writeMs: 0.1, fsyncMs: 1 };
+/** On the slower disks, messages arrive in the middle of a write, an fsync or a recovery. */
+const DISKS = [HEALTHY_DISK, { writeMs: 0.1, fsyncMs: 12 }, { writeMs: 6, fsyncMs: 6 }];
+
+function playRound(cluster: RaftCluster, occasion: Occasion, fault: DiskFault): void {
+  const { draw } = cluster;
+  const { leader } = raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+  const roles = { leader, follower: draw.pick(without(cluster.nodes, leader)) };
+  const victim = roles[occasion.victim];
+  occasion.prepare?.(cluster, roles);
+  cluster.note(`${victim} ${occasion.text}`);
+  cluster.disk(victim, draw.pick(DISKS));
+  cluster.onCrash(victim, draw.pick(['lose', 'lose', 'torn', 'torn', 'seeded', 'keep'] as const));
+  strike(cluster, { occasion, fault, roles, victim });
+  cluster.crash(victim);
+  cluster.disarm(victim);
+  cluster.filter(undefined);
+  cluster.restart(victim);
+  raft(cluster).propose(victim);
+  cluster.heal();
+  cluster.run(draw.int(0, 30));
+  cluster.disk(victim, HEALTHY_DISK);
+}
+
+/** Begins the occasion, and returns when the fault has had its effect or has not been reached. */
+function strike(
+  cluster: RaftCluster,
+  round: { occasion: Occasion; fault: DiskFault; roles: Roles; victim: NodeId },
+): void {
+  const { occasion, fault, roles, victim } = round;
+  const operations = () => cluster.boundaryCount(victim, 'write');
+  const fsyncs = () => cluster.boundaryCount(victim, 'fsync');
+  const [operationsBefore, fsyncsBefore] = [operations(), fsyncs()];
+  if (fault.at !== 'failed fsync')
+    cluster.crashAt(
+      victim,
+      fault.at,
+      fault.nth,
+      fault.at === 'send' ? occasion.message : undefined,
+    );
+  else if (fault.nth === 1) cluster.failNextFsync(victim);
+  occasion.begin?.(cluster, roles);
+  const isDown = () => !cluster.isUp(victim);
+  if (occasion.isSlow) cluster.runUntil(() => isDown() || operations() > operationsBefore, 1500);
+  proposeMeanwhile(cluster, [cluster.draw.real(0, 3), 8, 20, 45]);
+  if (fault.at !== 'failed fsync') {
+    cluster.runUntil(isDown, 100);
+    return;
+  }
+  if (fault.nth > 1 && cluster.runUntil(() => fsyncs() >= fsyncsBefore + fault.nth - 1, 100))
+    cluster.failNextFsync(victim);
+  if (!cluster.runUntil(() => holdingsOf(cluster).failedFsyncAtMs(victim) !== undefined, 100))
+    return;
+  // A node that is not silent gets the chance to promise more, or to campaign.
+  proposeMeanwhile(cluster, [20, SILENT_WITHIN_MS + 20]);
+  cluster.run(SILENT_WITHIN_MS + cluster.draw.pick([80, 600]));
+}
+
+function proposeMeanwhile(cluster: RaftCluster, delaysMs: readonly number[]): void {
+  const workload = raft(cluster);
+  for (const delayMs of delaysMs)
+    cluster.after(delayMs, () => {
+      const leader = workload.leader();
+      const characters = cluster.draw.pick([0, 0, 60, 700]);
+      if (leader !== undefined) workload.propose(leader, workload.newCommand(characters));
+    });
+}

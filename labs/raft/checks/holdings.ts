@@ -1,0 +1,152 @@
+/**
+ * What has reached each node, and whether an fsync has begun and ended since. The grader cannot read
+ * a submission's files, so this is the most that a node can have, and the most that can be durable.
+ */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import type { AppendEntriesArgs, Command, LogIndex, RequestVoteArgs, Term } from '../contract.ts';
+import { isOwnRpc, lastPositionOf, type Position } from './messages.ts';
+import { Table } from './table.ts';
+import type { RaftContract, RaftMessage } from './types.ts';
+
+/** Orders arrivals, fsyncs and crashes, which may share an instant. */
+type Sequence = number;
+
+class NodeHoldings {
+  /** When each entry first arrived. */
+  readonly entries = new Table<Term, LogIndex, Sequence>();
+  readonly voteRequests = new Table<Term, NodeId, Sequence>();
+  readonly snapshots: (Position & { readonly arrived: Sequence })[] = [];
+  /** When the fsyncs that are under way began. */
+  pendingFsyncs: Sequence[] = [];
+  /** What arrived up to here may be durable: an fsync has followed it, or a crash. */
+  syncedUpTo: Sequence = 0;
+  failedFsyncAtMs: number | undefined;
+}
+
+class Holdings {
+  readonly #nodes = new Map<NodeId, NodeHoldings>();
+  readonly #proposals = new Map<Command, Sequence>();
+  readonly #leaders = new Map<Term, NodeId>();
+  #sequence: Sequence = 0;
+  /** Entries may travel in RPCs that the submission has added, so what has not arrived is unknown. */
+  hasOwnRpcs = false;
+  /** Set by a scenario whose failed fsync is that of a file. No later fsync makes up for that. */
+  areRetriesVoid = false;
+
+  #of(node: NodeId): NodeHoldings {
+    let holdings = this.#nodes.get(node);
+    if (holdings === undefined) {
+      holdings = new NodeHoldings();
+      this.#nodes.set(node, holdings);
+    }
+    return holdings;
+  }
+
+  /** Call it before a node gets the command. */
+  recordProposal(command: Command): void {
+    if (!this.#proposals.has(command)) this.#proposals.set(command, ++this.#sequence);
+  }
+
+  recordLeader(node: NodeId, term: Term): void {
+    this.#leaders.set(term, node);
+  }
+
+  recordArrival(m: RaftMessage): void {
+    if (m.kind !== 'request') return;
+    const { voteRequests, snapshots } = this.#of(m.to);
+    const arrived = ++this.#sequence;
+    if (m.method === 'appendEntries') this.#recordEntries(m.to, m.body, arrived);
+    else if (m.method === 'installSnapshot') snapshots.push({ ...lastPositionOf(m.body), arrived });
+    else if (m.method === 'requestVote') {
+      const { term, candidateId } = m.body;
+      voteRequests.set(term, candidateId, voteRequests.get(term, candidateId) ?? arrived);
+    }
+  }
+
+  /** A leader has the entries that it sends, whether or not they have arrived from elsewhere. */
+  recordSend(m: RaftMessage): void {
+    this.hasOwnRpcs ||= isOwnRpc(m);
+    if (m.kind !== 'request' || m.method !== 'appendEntries') return;
+    this.recordLeader(m.from, m.body.term);
+    this.#recordEntries(m.from, m.body, 0);
+  }
+
+  #recordEntries(node: NodeId, args: AppendEntriesArgs, arrived: Sequence): void {
+    const { entries } = this.#of(node);
+    let index = args.prevLogIndex;
+    for (const { term } of args.entries)
+      if (entries.get(term, ++index) === undefined) entries.set(term, index, arrived);
+  }
+
+  recordFsync(node: NodeId, phase: 'begin' | 'done'): void {
+    const holdings = this.#of(node);
+    if (phase === 'begin') holdings.pendingFsyncs.push(++this.#sequence);
+    else holdings.syncedUpTo = holdings.pendingFsyncs.shift() ?? holdings.syncedUpTo;
+  }
+
+  recordFailedFsync(node: NodeId, atMs: number): void {
+    const holdings = this.#of(node);
+    holdings.failedFsyncAtMs = atMs;
+    // One that stays pending is taken for the next that succeeds, which so covers nothing newer.
+    if (!this.areRetriesVoid) holdings.pendingFsyncs.shift();
+  }
+
+  recordCrash(node: NodeId): void {
+    const holdings = this.#of(node);
+    holdings.pendingFsyncs = [];
+    holdings.failedFsyncAtMs = undefined;
+    holdings.syncedUpTo = this.#sequence;
+  }
+
+  /** When an fsync of the node has failed since its last crash. */
+  failedFsyncAtMs(node: NodeId): number | undefined {
+    return this.#of(node).failedFsyncAtMs;
+  }
+
+  /** Whether the node has made this entry, or has been sent it, or a snapshot that may cover it. */
+  mayHave(node: NodeId, { index, term }: Position): boolean {
+    if (index === 0 || this.hasOwnRpcs || this.#leaders.get(term) === node) return true;
+    const { entries, snapshots } = this.#of(node);
+    return (
+      entries.get(term, index) !== undefined ||
+      snapshots.some((last) => last.index > index || (last.index === index && last.term === term))
+    );
+  }
+
+  /** Whether an entry has arrived, and no fsync has covered it, nor a snapshot that includes it. */
+  isUnsynced(node: NodeId, { index, term }: Position): boolean {
+    const { entries, snapshots, syncedUpTo } = this.#of(node);
+    if ((entries.get(term, index) ?? 0) <= syncedUpTo) return false;
+    return !snapshots.some((last) => last.index >= index && last.arrived <= syncedUpTo);
+  }
+
+  /** Whether the node has made an entry of this command, and no fsync has covered it. */
+  isProposalUnsynced(node: NodeId, term: Term, command: Command | null): boolean {
+    if (command === null || this.#leaders.get(term) !== node) return false;
+    return (this.#proposals.get(command) ?? 0) > this.#of(node).syncedUpTo;
+  }
+
+  isVoteUnsynced(node: NodeId, { term, candidateId }: RequestVoteArgs): boolean {
+    const { voteRequests, syncedUpTo } = this.#of(node);
+    return (voteRequests.get(term, candidateId) ?? 0) > syncedUpTo;
+  }
+}
+
+const createHoldings = () => new Holdings();
+
+export const holdingsOf = (run: Pick<InvariantContext, 'state'>) =>
+  run.state('raft holdings', createHoldings);
+
+/** Keeps the holdings up to date. It must come before the invariants that use them. */
+export const trackHoldings = (): Invariant<RaftContract> => ({
+  name: 'holdings',
+  onSend: (m, context) => holdingsOf(context).recordSend(m),
+  onDeliver: (m, context) => holdingsOf(context).recordArrival(m),
+  onState(node, state, context) {
+    if (state?.role === 'leader') holdingsOf(context).recordLeader(node, state.term);
+  },
+  onFsync: (node, phase, context) => holdingsOf(context).recordFsync(node, phase),
+  onFsyncFailed: (node, context) => holdingsOf(context).recordFailedFsync(node, context.nowMs),
+  onCrash: (node, context) => holdingsOf(context).recordCrash(node),
+});

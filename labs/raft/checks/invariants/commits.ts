@@ -1,0 +1,133 @@
+/**
+ * Checks the first time that any node applies an entry. By then the entry must be safe: a majority
+ * has it, and has taken an entry of some leader's own term at or after it (§5.4.2).
+ */
+
+import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
+import { formatSeconds } from '../../../kit/format.ts';
+import type { LogIndex, RaftOutputs, Term } from '../../contract.ts';
+import { holdingsOf } from '../holdings.ts';
+import { membersOf } from '../members.ts';
+import type { MessageHistory } from '../message-history.ts';
+import { confirmedBy, formatPosition, isLeaderMessage, lastPositionOf } from '../messages.ts';
+import type { RaftContract } from '../types.ts';
+
+type Applied = RaftOutputs['apply'];
+
+/** How far the leader of one term has come. */
+class Replication {
+  /** The first entry of its own term that it has sent. */
+  firstOwnIndex: LogIndex = Number.POSITIVE_INFINITY;
+  /** The highest index that has reached each follower. */
+  readonly delivered = new Map<NodeId, LogIndex>();
+  readonly #taken = new Map<NodeId, LogIndex>();
+
+  recordTaken(follower: NodeId, index: LogIndex): void {
+    if (index > (this.#taken.get(follower) ?? 0)) this.#taken.set(follower, index);
+  }
+
+  /** Whether the leader and the followers that have its log up to `index` are a majority. */
+  isOnMajority(index: LogIndex, members: number): boolean {
+    return 2 * ([...this.#taken.values()].filter((end) => end >= index).length + 1) > members;
+  }
+}
+
+export function commitsAreSafe(
+  history: MessageHistory,
+  { hasDisk }: { hasDisk: boolean },
+): Invariant<RaftContract> {
+  const terms = new Map<Term, Replication>();
+  let highestApplied: LogIndex = 0;
+  return {
+    name: 'commits are safe',
+    onSend(m) {
+      if (m.kind === 'request' && m.method === 'appendEntries') {
+        const { term, prevLogIndex, entries } = m.body;
+        const replication = terms.get(term) ?? new Replication();
+        terms.set(term, replication);
+        const own = entries.findIndex((entry) => entry.term === term);
+        if (own >= 0)
+          replication.firstOwnIndex = Math.min(replication.firstOwnIndex, prevLogIndex + 1 + own);
+      }
+      const args = confirmedBy(m);
+      if (args !== undefined) terms.get(args.term)?.recordTaken(m.from, lastPositionOf(args).index);
+    },
+    onDeliver(m) {
+      if (!isLeaderMessage(m) || m.method !== 'appendEntries' || m.body.entries.length === 0)
+        return;
+      const delivered = terms.get(m.body.term)?.delivered;
+      delivered?.set(m.to, Math.max(delivered.get(m.to) ?? 0, lastPositionOf(m.body).index));
+    },
+    // A follower may take entries later, and tell its leader in a field of its own.
+    onState(node, state) {
+      if (state?.role !== 'follower') return;
+      const replication = terms.get(state.term);
+      const delivered = replication?.delivered.get(node) ?? 0;
+      replication?.recordTaken(node, Math.min(delivered, state.lastLogIndex));
+    },
+    onEmit(node, name, value, context) {
+      if (name !== 'apply' || value.index <= highestApplied) return;
+      highestApplied = value.index;
+      if (holdingsOf(context).hasOwnRpcs) return;
+      const failure =
+        earlyCommitOf(node, value, [...terms.values()], context) ??
+        (hasDisk ? unsyncedCommitOf(node, value, context) : undefined);
+      if (failure !== undefined)
+        context.fail(history.unjustifiedApply(value.index, [node]) ?? failure);
+    },
+  };
+}
+
+/** Sole members apply before `inspect` has shown them as leaders, so `applier` counts anyway. */
+const holdersOf = (applier: NodeId, entry: Applied, context: InvariantContext) =>
+  membersOf(context).filter((node) => node === applier || holdingsOf(context).mayHave(node, entry));
+
+function earlyCommitOf(
+  node: NodeId,
+  entry: Applied,
+  terms: readonly Replication[],
+  context: InvariantContext,
+) {
+  const members = membersOf(context).length;
+  const holders = holdersOf(node, entry, context);
+  const isSafe = (term: Replication) =>
+    term.isOnMajority(Math.max(entry.index, term.firstOwnIndex), members);
+  // §5.4.2 allows to commit an entry of any term that every node has.
+  if (holders.length === members || (2 * holders.length > members && terms.findLast(isSafe)))
+    return undefined;
+  const applied = `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}`;
+  const common = { kind: 'safety', about: { nodes: [node], atMs: context.nowMs } } as const;
+  if (2 * holders.length > members && terms.some((term) => term.isOnMajority(entry.index, members)))
+    return {
+      ...common,
+      ruleId: 'old-term-committed',
+      rule: 'A leader commits by counting only entries of its own term (Raft §5.4.2, Figure 8)',
+      evidence: `${applied}; ${sortNodes(holders)} have it, but no majority has an entry of a later leader’s own term after it`,
+      lookAt: 'may a leader call an entry of an older term committed because a majority has it?',
+    };
+  return {
+    ...common,
+    ruleId: 'committed-without-majority',
+    rule: 'Only what a majority holds is committed (Raft §5.3)',
+    evidence: `${applied}; by then it had reached ${sortNodes(holders)}, and no majority of ${members} had taken it`,
+    lookAt: 'what exactly does the leader count before it moves commitIndex?',
+  };
+}
+
+function unsyncedCommitOf(node: NodeId, entry: Applied, context: InvariantContext) {
+  const holdings = holdingsOf(context);
+  const holders = holdersOf(node, entry, context);
+  const unsynced = holders.filter(
+    (id) =>
+      holdings.isUnsynced(id, entry) || holdings.isProposalUnsynced(id, entry.term, entry.command),
+  );
+  if (2 * (holders.length - unsynced.length) > membersOf(context).length) return undefined;
+  return {
+    kind: 'safety',
+    ruleId: 'committed-before-durable',
+    about: { nodes: [node], atMs: context.nowMs },
+    rule: 'An entry is committed only when it is on the disks of a majority (Raft §5.3, thesis §10.2.1)',
+    evidence: `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}; it had reached ${sortNodes(holders)}, and no fsync of ${sortNodes(unsynced)} had covered it yet`,
+    lookAt: 'whose copies does the leader count, and is each of them durable by then, its own too?',
+  } as const;
+}

@@ -1,0 +1,53 @@
+/**
+ * The invariants, which are checked at every event. Each relies only on what every correct
+ * implementation does: on its messages, its outputs, its fsyncs and what `inspect` shows.
+ *
+ * The properties of Figure 3 break only when several faults follow a mistake in the right order.
+ * So most invariants look for the mistake itself, such as a wrong vote or an early commit.
+ */
+
+import type { Hunt, Invariant } from 'faultlab';
+import { trackContacts } from '../contacts.ts';
+import { trackHoldings } from '../holdings.ts';
+import { MessageHistory } from '../message-history.ts';
+import type { RaftContract } from '../types.ts';
+import { commitsAreSafe } from './commits.ts';
+import { durableBeforeReply, silentAfterFailedFsync, termsSurviveCrashes } from './durability.ts';
+import { electionSafety, oneVotePerTerm, preVotesComeFirst, termsOnlyGrow } from './elections.ts';
+import { committedEntriesPersist, logMatching } from './logs.ts';
+import { promisesAreKept } from './promises.ts';
+import { repliesAreJustified } from './replies.ts';
+import { statesMatchMessages, wellFormed } from './reports.ts';
+
+/** Durability is checked in the parts about crashes and in hunts. Other parts need no disk. */
+const DURABLE_PARTS = ['C', 'D', 'H'];
+/** This scenario plays Figure 8 to its end, to show what an early commit leads to. */
+const FIGURE_8 = 'B4';
+
+/** Creates the invariants for one run. */
+export function invariants({
+  id,
+  needs = [],
+}: Pick<Hunt, 'id'> & Partial<Pick<Hunt, 'needs'>>): Invariant<RaftContract>[] {
+  const hasLog = !id.startsWith('A');
+  const hasDisk = DURABLE_PARTS.some((part) => id.startsWith(part));
+  const hasPreVotes = id.startsWith('E') || needs.includes('E');
+  const history = new MessageHistory();
+  return [
+    history.invariant,
+    wellFormed(),
+    trackHoldings(),
+    trackContacts(),
+    electionSafety(),
+    statesMatchMessages(),
+    termsOnlyGrow(),
+    oneVotePerTerm(),
+    ...(hasDisk ? [durableBeforeReply(), termsSurviveCrashes(), silentAfterFailedFsync()] : []),
+    ...(hasPreVotes ? [preVotesComeFirst()] : []),
+    logMatching(history.sentEntries),
+    committedEntriesPersist(history),
+    promisesAreKept({ hasDisk }),
+    repliesAreJustified({ hasLog, hasPreVotes }),
+    ...(hasLog && id !== FIGURE_8 ? [commitsAreSafe(history, { hasDisk })] : []),
+  ];
+}

@@ -1,0 +1,111 @@
+/**
+ * Compares the state of each node with what it has promised. After a restart this shows at once what
+ * its files have lost, long before a second fault would turn that into a lost command.
+ */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { formatSeconds } from '../../../kit/format.ts';
+import type { LogIndex, RaftState, Term } from '../../contract.ts';
+import { holdingsOf } from '../holdings.ts';
+import { formatPosition, isLeaderMessage, isOwnRpc, lastPositionOf } from '../messages.ts';
+import { forgetPromises, type NodePromises, promisesOf } from '../promises.ts';
+import type { RaftContract } from '../types.ts';
+
+interface Subject {
+  readonly node: NodeId;
+  readonly state: RaftState;
+  readonly promises: NodePromises;
+}
+
+/** Without `hasDisk`, a crash releases a node from its promises. */
+export function promisesAreKept({ hasDisk }: { hasDisk: boolean }): Invariant<RaftContract> {
+  /** The highest index that the leader of each term has sent. */
+  const sentUpTo = new Map<Term, LogIndex>();
+  /** Nodes that have crashed, and whose recovered state has not been checked yet. */
+  const unchecked = new Set<NodeId>();
+  return {
+    name: 'promises are kept',
+    onCrash(node, context) {
+      if (!hasDisk) return forgetPromises(context, node);
+      promisesOf(context, node).recordCrash(context.nowMs);
+      unchecked.add(node);
+    },
+    onDeliver(m, context) {
+      if (!isLeaderMessage(m)) return;
+      const promises = promisesOf(context, m.to);
+      promises.newestLeaderTerm = Math.max(promises.newestLeaderTerm, m.body.term);
+    },
+    onSend(m, context) {
+      if (isOwnRpc(m)) return;
+      promisesOf(context, m.from).recordSend(m, context.nowMs);
+      if (!isLeaderMessage(m)) return;
+      const { term } = m.body;
+      sentUpTo.set(term, Math.max(sentUpTo.get(term) ?? 0, lastPositionOf(m.body).index));
+    },
+    onState(node, state, context) {
+      const promises = promisesOf(context, node);
+      if (state === undefined || !promises.hasRecovered) return;
+      const subject = { node, state, promises };
+      if (unchecked.delete(node)) expectRecovered(subject, context);
+      expectVoteKept(subject, context);
+      expectNoStaleSuffix(subject, sentUpTo.get(state.term) ?? 0, context);
+    },
+  };
+}
+
+function expectRecovered({ node, state, promises }: Subject, context: InvariantContext): void {
+  const { term, heldEntry, crashedAtMs = 0 } = promises;
+  const since = `it crashed at ${formatSeconds(crashedAtMs)}, and at ${formatSeconds(context.nowMs)}`;
+  if (state.term < term.value)
+    context.fail({
+      kind: 'safety',
+      ruleId: 'term-monotonic',
+      rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically, on stable storage',
+      evidence: `${node} had sent term ${term.value} at ${formatSeconds(term.atMs)}; ${since} it is in term ${state.term}`,
+      lookAt: 'where is currentTerm after a crash? (Figure 2, persistent state)',
+    });
+  if (heldEntry !== undefined && state.lastLogIndex < heldEntry.index)
+    context.fail({
+      kind: 'safety',
+      ruleId: 'durability',
+      rule: 'Durability: what a node has confirmed is there after any crash (Raft Figure 2, persistent state)',
+      evidence: `${node} confirmed ${formatPosition(heldEntry)} at ${formatSeconds(heldEntry.atMs)}; ${since} its log ends at ${state.lastLogIndex}`,
+      lookAt: 'which file held this entry when the reply left, and does start read that file?',
+    });
+}
+
+function expectVoteKept({ node, state, promises }: Subject, context: InvariantContext): void {
+  const { vote, crashedAtMs = -1 } = promises;
+  if (vote?.term !== state.term || state.votedFor !== null) return;
+  const hasCrashed = crashedAtMs >= vote.atMs;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'vote-forgotten',
+    rule: 'A vote is remembered for the whole of its term (Raft Figure 2, persistent state)',
+    evidence: `${node} had voted for ${vote.candidate} in term ${vote.term} by ${formatSeconds(vote.atMs)}; at ${formatSeconds(context.nowMs)}${hasCrashed ? ', after a crash,' : ''} it is in that term and has voted for nobody`,
+    lookAt: hasCrashed
+      ? 'where is votedFor after a crash, and is it in every file that is written anew?'
+      : 'which code clears votedFor, though the term has not grown?',
+  });
+}
+
+/** Terms never decrease along a log, so no old entries may follow those of the current leader. */
+function expectNoStaleSuffix(
+  { node, state, promises }: Subject,
+  sentUpTo: LogIndex,
+  context: InvariantContext,
+): void {
+  if (state.lastLogIndex <= sentUpTo || state.role !== 'follower') return;
+  const { heldEntry, vote } = promises;
+  const hasLed = vote?.term === state.term && vote.candidate === node;
+  if (heldEntry?.term !== state.term || heldEntry.index === 0 || hasLed) return;
+  if (holdingsOf(context).hasOwnRpcs) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'replaced-entries-kept',
+    rule: 'An entry that conflicts is deleted with all that follow it (Raft Figure 2, AppendEntries, 3; Figure 13, 7)',
+    evidence: `${node} has confirmed an entry of term ${state.term}, whose leader has sent none beyond index ${sentUpTo}; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
+    lookAt:
+      'where are the entries at the end of this log from: before a snapshot, or from its files?',
+  });
+}

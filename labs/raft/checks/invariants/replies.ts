@@ -1,0 +1,122 @@
+/**
+ * Checks each answer against what its sender had already shown of itself when the request arrived
+ * (Figure 2, receiver implementations), and each campaign against what the candidate can have.
+ */
+
+import type { Invariant, InvariantContext } from 'faultlab';
+import { formatSeconds } from '../../../kit/format.ts';
+import type { Term } from '../../contract.ts';
+import { holdingsOf } from '../holdings.ts';
+import { formatPosition, isBehind, isOwnRpc } from '../messages.ts';
+import { type HeldEntry, promisesOf } from '../promises.ts';
+import type { RaftContract, RaftMessage } from '../types.ts';
+
+type Reply = Extract<RaftMessage, { kind: 'reply' }>;
+type VoteMessage = Extract<RaftMessage, { method: 'requestVote' | 'preVote' }>;
+
+/** The state of a receiver when the oldest unanswered copy of a request arrived. */
+interface Arrival {
+  readonly term: Term;
+  readonly heldEntry: HeldEntry | undefined;
+  unansweredCopies: number;
+}
+
+export function repliesAreJustified({
+  hasLog,
+  hasPreVotes,
+}: {
+  hasLog: boolean;
+  hasPreVotes: boolean;
+}): Invariant<RaftContract> {
+  const arrivals = new Map<object, Arrival>();
+  const comparesLogs = (m: RaftMessage): m is VoteMessage =>
+    hasLog && (m.method === 'requestVote' || (m.method === 'preVote' && hasPreVotes));
+  return {
+    name: 'replies are justified',
+    onDeliver(m, context) {
+      if (m.kind !== 'request' || isOwnRpc(m)) return;
+      const earlier = arrivals.get(m.args);
+      const { term, heldEntry } = promisesOf(context, m.to);
+      if (earlier !== undefined) earlier.unansweredCopies++;
+      else arrivals.set(m.args, { term: term.value, heldEntry, unansweredCopies: 1 });
+    },
+    onSend(m, context) {
+      if (m.kind === 'request')
+        return comparesLogs(m) ? expectRealLastEntry(m, context) : undefined;
+      const arrival = isOwnRpc(m) ? undefined : arrivals.get(m.args);
+      if (arrival === undefined) return;
+      if (--arrival.unansweredCopies === 0) arrivals.delete(m.args);
+      expectCurrentTerm(m, arrival.term, context);
+      if (comparesLogs(m) && m.body.voteGranted) expectUpToDate(m, arrival.heldEntry, context);
+      if (hasLog) expectPreviousEntry(m, context);
+    },
+  };
+}
+
+function expectCurrentTerm(m: Reply, term: Term, context: InvariantContext): void {
+  const isAccepted =
+    m.method === 'appendEntries'
+      ? m.body.success
+      : m.method === 'requestVote' && m.body.voteGranted;
+  const isStaleAccepted = isAccepted && m.args.term < term;
+  if (!isStaleAccepted && m.body.term >= term) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'stale-term',
+    rule: 'A request of an older term is refused, and each reply has the current term (Raft §5.1)',
+    evidence: `${m.from} was in term ${term} when ${m.method} of term ${m.args.term} came from ${m.to}; at ${formatSeconds(context.nowMs)} it ${isStaleAccepted ? 'says yes' : `replies with term ${m.body.term}`}`,
+    lookAt: 'what does this handler compare first, and whose term goes into its reply?',
+  });
+}
+
+function expectUpToDate(
+  m: VoteMessage,
+  heldOnArrival: HeldEntry | undefined,
+  context: InvariantContext,
+): void {
+  const { heldEntry, newestLeaderTerm, crashedAtMs = -1 } = promisesOf(context, m.from);
+  // A vote may be repeated after its candidate has won, and has sent entries.
+  if (heldOnArrival === undefined || heldEntry === undefined || newestLeaderTerm >= m.args.term)
+    return;
+  const last = { index: m.args.lastLogIndex, term: m.args.lastLogTerm };
+  if (!isBehind(last, heldOnArrival) || !isBehind(last, heldEntry)) return;
+  const crash =
+    crashedAtMs >= heldEntry.atMs ? `, and crashed at ${formatSeconds(crashedAtMs)}` : '';
+  context.fail({
+    kind: 'safety',
+    ruleId: 'vote-for-older-log',
+    about: { nodes: [m.from] },
+    rule: 'A node votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1)',
+    evidence: `${m.from} had ${formatPosition(heldEntry)} by ${formatSeconds(heldEntry.atMs)}${crash}; at ${formatSeconds(context.nowMs)} it ${m.method === 'preVote' ? 'would vote' : 'votes'} for ${m.to}, whose log ends at ${formatPosition(last)}`,
+    lookAt:
+      crash === ''
+        ? 'which of two logs is more up to date, and is it compared before each vote?'
+        : `does ${m.from} have this entry and its term after the restart, and does it compare the logs?`,
+  });
+}
+
+function expectPreviousEntry(m: Reply, context: InvariantContext): void {
+  if (m.method !== 'appendEntries' || !m.body.success) return;
+  const previous = { index: m.args.prevLogIndex, term: m.args.prevLogTerm };
+  if (holdingsOf(context).mayHave(m.from, previous)) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'conflict-kept',
+    about: { nodes: [m.from] },
+    rule: 'A follower says success only if it has the entry at prevLogIndex, of prevLogTerm (Raft Figure 2, AppendEntries, 2)',
+    evidence: `at ${formatSeconds(context.nowMs)} ${m.from} tells ${m.to} that their logs agree at ${formatPosition(previous)}; it has never been sent such an entry`,
+    lookAt: 'what does a follower compare before it says success, and where is prevLogTerm from?',
+  });
+}
+
+function expectRealLastEntry(m: VoteMessage, context: InvariantContext): void {
+  const last = { index: m.args.lastLogIndex, term: m.args.lastLogTerm };
+  if (holdingsOf(context).mayHave(m.from, last)) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'wrong-last-entry',
+    rule: 'A candidate names the index and the term of its last entry (Raft Figure 2, RequestVote)',
+    evidence: `at ${formatSeconds(context.nowMs)} ${m.from} says in ${m.method} that its log ends at ${formatPosition(last)}; it has never had such an entry`,
+    lookAt: 'where are lastLogIndex and lastLogTerm from: an entry, a snapshot, or currentTerm?',
+  });
+}

@@ -1,0 +1,91 @@
+/** Invariants about what a node reports: the fields of its messages, and the state that it shows. */
+
+import type { Invariant, NodeId } from 'faultlab';
+import { formatSeconds } from '../../../kit/format.ts';
+import { isLeaderMessage } from '../messages.ts';
+import type { RaftContract, RaftMessage } from '../types.ts';
+
+/** Checks that the numeric fields of Figure 2 are present in each message, and are integers. */
+export function wellFormed(): Invariant {
+  const requests: Record<string, readonly string[]> = {
+    requestVote: ['term', 'lastLogIndex', 'lastLogTerm'],
+    preVote: ['term', 'lastLogIndex', 'lastLogTerm'],
+    appendEntries: ['term', 'prevLogIndex', 'prevLogTerm', 'leaderCommit'],
+    installSnapshot: ['term', 'lastIncludedIndex', 'lastIncludedTerm'],
+  };
+  return {
+    name: 'well-formed messages',
+    onSend(m, context) {
+      const fields = requests[m.method];
+      if (fields === undefined) return;
+      const body = (m.body ?? {}) as Record<string, unknown>;
+      for (const field of m.kind === 'request' ? fields : ['term']) {
+        const value = body[field];
+        if (Number.isInteger(value) && (value as number) >= 0) continue;
+        context.fail({
+          kind: 'contract',
+          ruleId: 'well-formed',
+          rule: 'Messages carry the fields of Figure 2 (contract.ts)',
+          evidence: `${m.from} sent a ${m.kind} of ${m.method} whose ${field} is ${JSON.stringify(value)}, not a whole number`,
+        });
+      }
+    },
+  };
+}
+
+/**
+ * `inspect` returns the current state (contract.ts), so it is never behind the messages that the
+ * node has sent since it booted. Entries that a follower has confirmed stay in its log for the rest
+ * of that leader's term.
+ */
+export function statesMatchMessages(): Invariant<RaftContract> {
+  const lastSent = new Map<NodeId, { term: number; end: number; to: NodeId; atMs: number }>();
+  return {
+    name: 'states match messages',
+    onBoot(node) {
+      lastSent.delete(node);
+    },
+    onSend(m, context) {
+      // A candidate may ask for votes while its own term is still on the way to its disk.
+      if (m.kind === 'request' && !isLeaderMessage(m)) return;
+      const { term } = m.body;
+      const previous = lastSent.get(m.from);
+      if (previous !== undefined && previous.term > term) return;
+      const before = previous?.term === term ? previous.end : 0;
+      const end = Math.max(confirmedIndexOf(m), before);
+      if (previous?.term === term && end === before) return;
+      lastSent.set(m.from, { term, end, to: m.to, atMs: context.nowMs });
+    },
+    onState(node, state, context) {
+      const previous = lastSent.get(node);
+      if (previous === undefined) return;
+      const { term = 0, lastLogIndex = 0 } = state ?? {};
+      if (term > previous.term) return;
+      if (term < previous.term) {
+        context.fail({
+          kind: 'contract',
+          ruleId: 'inspect-outdated',
+          rule: 'inspect returns the state as of now (contract, RaftNode.inspect)',
+          evidence: `${node} told ${previous.to} at ${formatSeconds(previous.atMs)} that it is in term ${previous.term}; at ${formatSeconds(context.nowMs)} it says of itself that it is in term ${term}`,
+          lookAt: 'does inspect read the same fields as the code that answers other nodes?',
+        });
+      }
+      if (lastLogIndex >= previous.end) return;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'confirmed-entry-gone',
+        rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
+        evidence: `${node} told ${previous.to} at ${formatSeconds(previous.atMs)} that it has the log of term ${term} up to index ${previous.end}; at ${formatSeconds(context.nowMs)}, in the same term, its log ends at ${lastLogIndex}`,
+        lookAt: 'what has just cut the log, and what did it conflict with?',
+      });
+    },
+  };
+}
+
+/** The index up to which a reply shows that the follower has the log of its leader; else 0. */
+function confirmedIndexOf(m: RaftMessage): number {
+  if (m.kind !== 'reply' || m.method !== 'appendEntries') return 0;
+  const { term, success } = m.body;
+  const { term: requestTerm, prevLogIndex, entries } = m.args;
+  return success && term === requestTerm ? prevLogIndex + entries.length : 0;
+}

@@ -1,0 +1,44 @@
+/** What the messages of the contract say about logs. */
+
+import type { AppendEntriesArgs, InstallSnapshotArgs, LogIndex, Term } from '../contract.ts';
+import type { RaftMessage } from './types.ts';
+
+/** An index and a term identify an entry, and all entries before it (§5.3). */
+export interface Position {
+  readonly index: LogIndex;
+  readonly term: Term;
+}
+
+export type LeaderMessage = Extract<
+  RaftMessage,
+  { kind: 'request'; method: 'appendEntries' | 'installSnapshot' }
+>;
+
+export const isLeaderMessage = (m: RaftMessage): m is LeaderMessage =>
+  m.kind === 'request' && (m.method === 'appendEntries' || m.method === 'installSnapshot');
+
+const CONTRACT_METHODS = new Set(['requestVote', 'preVote', 'appendEntries', 'installSnapshot']);
+
+/** Whether the message belongs to an RPC that the submission has added. */
+export const isOwnRpc = ({ method }: RaftMessage) => !CONTRACT_METHODS.has(method);
+
+/** The last entry that a message of a leader speaks of. */
+export function lastPositionOf(args: AppendEntriesArgs | InstallSnapshotArgs): Position {
+  if (!('prevLogIndex' in args))
+    return { index: args.lastIncludedIndex, term: args.lastIncludedTerm };
+  const { prevLogIndex, prevLogTerm, entries } = args;
+  return { index: prevLogIndex + entries.length, term: entries.at(-1)?.term ?? prevLogTerm };
+}
+
+/** The request that a reply confirms. A field that a submission has added may turn a snapshot down. */
+export function confirmedBy(m: RaftMessage): AppendEntriesArgs | InstallSnapshotArgs | undefined {
+  if (m.kind !== 'reply') return undefined;
+  if (m.method === 'appendEntries') return m.body.success ? m.args : undefined;
+  if (m.method !== 'installSnapshot' || m.body.term !== m.args.term) return undefined;
+  return Object.values(m.body).includes(false) ? undefined : m.args;
+}
+
+/** §5.4.1: whether a log that ends at `a` is less up to date than one that ends at `b`. */
+export const isBehind = (a: Position, b: Position) => (a.term - b.term || a.index - b.index) < 0;
+
+export const formatPosition = ({ index, term }: Position) => `index ${index} (term ${term})`;

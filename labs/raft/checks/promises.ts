@@ -1,0 +1,115 @@
+/**
+ * What each node has told others about itself: its term, its vote and its log. These are lower
+ * bounds for its state, whatever its files look like.
+ */
+
+import type { InvariantContext, NodeId } from 'faultlab';
+import type { AppendEntriesArgs, InstallSnapshotArgs, Term } from '../contract.ts';
+import {
+  confirmedBy,
+  isBehind,
+  isLeaderMessage,
+  lastPositionOf,
+  type Position,
+} from './messages.ts';
+import type { RaftMessage } from './types.ts';
+
+/** A node has said that it holds this entry of the leader of `leaderTerm`. */
+export interface HeldEntry extends Position {
+  readonly leaderTerm: Term;
+  readonly atMs: number;
+}
+
+export class NodePromises {
+  /** The highest term in which it has replied or led, and when it first did. */
+  term = { value: 0, atMs: 0 };
+  vote: { readonly term: Term; readonly candidate: NodeId; readonly atMs: number } | undefined;
+  /** The highest term whose leader has reached it. */
+  newestLeaderTerm: Term = 0;
+  /** Whether it has used its log since its boot. Until then it may still be reading it. */
+  hasRecovered = false;
+  crashedAtMs: number | undefined;
+  /** The end of its log, as far as it has shown it since its boot or has made it durable. */
+  #shown: HeldEntry | undefined;
+  #durable: HeldEntry | undefined;
+  /** The last entry that it has made durable and knows to be committed. */
+  #committed: HeldEntry | undefined;
+
+  /** An entry that is in its log now. A newer leader may have replaced any but a committed one. */
+  get heldEntry(): HeldEntry | undefined {
+    const shown = this.#shown?.leaderTerm === this.newestLeaderTerm ? this.#shown : undefined;
+    if (shown === undefined || this.#committed === undefined) return shown ?? this.#committed;
+    return isBehind(shown, this.#committed) ? this.#committed : shown;
+  }
+
+  recordCrash(atMs: number): void {
+    this.crashedAtMs = atMs;
+    this.hasRecovered = false;
+    this.#shown = this.#durable;
+  }
+
+  recordSend(m: RaftMessage, atMs: number): void {
+    if (m.kind === 'request') this.hasRecovered = true;
+    // A vote request or a pre-vote reply may leave before its term is durable.
+    if (m.method === 'preVote' || (m.kind === 'request' && !isLeaderMessage(m))) return;
+    const { term } = m.body;
+    if (term > this.term.value) this.term = { value: term, atMs };
+    if (isLeaderMessage(m)) {
+      this.newestLeaderTerm = Math.max(this.newestLeaderTerm, term);
+      if (term > (this.vote?.term ?? 0)) this.vote = { term, candidate: m.from, atMs };
+      this.#shown = later(this.#shown, heldEntryOf(m.body, atMs));
+    } else if (m.method === 'requestVote' && m.body.voteGranted) {
+      this.hasRecovered = true;
+      if (m.args.term > (this.vote?.term ?? 0))
+        this.vote = { term: m.args.term, candidate: m.to, atMs };
+    } else if (term === m.args.term && m.method !== 'requestVote') {
+      this.hasRecovered = true;
+      const args = confirmedBy(m);
+      if (args !== undefined) this.#recordConfirmation(args, atMs);
+    }
+  }
+
+  #recordConfirmation(args: AppendEntriesArgs | InstallSnapshotArgs, atMs: number): void {
+    const last = heldEntryOf(args, atMs);
+    this.#shown = later(this.#shown, last);
+    // A leader need not count the reply to a heartbeat, which then need not wait for the disk.
+    if ('entries' in args && args.entries.length === 0) return;
+    this.#durable = later(this.#durable, last);
+    const committed = 'entries' in args ? committedPositionOf(args) : last;
+    if (committed !== undefined && committed.index > (this.#committed?.index ?? 0))
+      this.#committed = { ...last, ...committed };
+  }
+}
+
+function heldEntryOf(args: AppendEntriesArgs | InstallSnapshotArgs, atMs: number): HeldEntry {
+  const { index, term } = lastPositionOf(args);
+  return { index, term, leaderTerm: args.term, atMs };
+}
+
+const later = (a: HeldEntry | undefined, b: HeldEntry) =>
+  a === undefined || (b.leaderTerm - a.leaderTerm || b.index - a.index) > 0 ? b : a;
+
+/** The last committed entry whose term the message shows. */
+function committedPositionOf(args: AppendEntriesArgs): Position | undefined {
+  const { prevLogIndex, prevLogTerm, entries, leaderCommit } = args;
+  const index = Math.min(leaderCommit, prevLogIndex + entries.length);
+  if (index < prevLogIndex) return undefined;
+  return { index, term: entries[index - prevLogIndex - 1]?.term ?? prevLogTerm };
+}
+
+const createPromises = () => new Map<NodeId, NodePromises>();
+const allPromisesOf = (run: Pick<InvariantContext, 'state'>) =>
+  run.state('raft promises', createPromises);
+
+export function promisesOf(run: Pick<InvariantContext, 'state'>, node: NodeId): NodePromises {
+  const all = allPromisesOf(run);
+  let promises = all.get(node);
+  if (promises === undefined) {
+    promises = new NodePromises();
+    all.set(node, promises);
+  }
+  return promises;
+}
+
+export const forgetPromises = (run: Pick<InvariantContext, 'state'>, node: NodeId) =>
+  void allPromisesOf(run).delete(node);

@@ -1,0 +1,87 @@
+/** Proposes commands, and checks that each is applied unchanged, and only where `propose` said. */
+
+import type { NodeId } from 'faultlab';
+import type { Command, LogIndex, Proposal, RaftOutputs, Term } from '../contract.ts';
+import { formatCommand } from './commands.ts';
+import { holdingsOf } from './holdings.ts';
+import { Table } from './table.ts';
+import type { RaftCluster } from './types.ts';
+
+export interface Accepted {
+  readonly command: Command;
+  readonly index: LogIndex;
+  readonly term: Term;
+  readonly leader: NodeId;
+}
+
+export class Proposals {
+  readonly #cluster: RaftCluster;
+  readonly #byPlace = new Table<Term, LogIndex, Accepted>();
+  readonly #byCommand = new Map<Command, Accepted>();
+  readonly #lastByTerm = new Map<Term, Accepted>();
+  /** A node without peers and without a disk may apply a command before `propose` returns. */
+  #isProposing = false;
+
+  constructor(cluster: RaftCluster) {
+    this.#cluster = cluster;
+    cluster.onEmit((node, name, value) => {
+      if (name === 'apply' && !this.#isProposing) this.#expectProposed(node, value);
+    });
+  }
+
+  /** Returns undefined if the node does not lead. */
+  propose(node: NodeId, command: Command): Accepted | undefined {
+    holdingsOf(this.#cluster).recordProposal(command);
+    const role = this.#cluster.inspect(node)?.role;
+    this.#isProposing = true;
+    const answer: Proposal | undefined = this.#cluster.invoke(node, 'propose', command);
+    this.#isProposing = false;
+    if (answer?.isLeader !== true) return undefined;
+    if (role !== 'leader')
+      this.#cluster.fail({
+        kind: 'contract',
+        ruleId: 'wrong-place',
+        rule: 'Only a node that believes that it leads takes a command (contract, RaftNode.propose)',
+        evidence: `${node} is a ${role}, and answers propose with isLeader: true`,
+        lookAt: 'what does propose check first, and does inspect show the same role?',
+      });
+    const accepted = { command, index: answer.index, term: answer.term, leader: node };
+    this.#byPlace.set(accepted.term, accepted.index, accepted);
+    this.#byCommand.set(command, accepted);
+    this.#lastByTerm.set(accepted.term, accepted);
+    return accepted;
+  }
+
+  /** The last command that the leader of a term has accepted. */
+  lastIn(term: Term): Accepted | undefined {
+    return this.#lastByTerm.get(term);
+  }
+
+  #expectProposed(node: NodeId, { index, term, command }: RaftOutputs['apply']): void {
+    const expected = this.#byPlace.get(term, index);
+    if ((expected?.command ?? null) === command) return;
+    // If a no-op stands in the place of a command, that command shows up elsewhere, or never.
+    if (command === null && expected?.command !== '') return;
+    const elsewhere = command === null ? undefined : this.#byCommand.get(command);
+    if (elsewhere !== undefined)
+      this.#cluster.fail({
+        kind: 'contract',
+        ruleId: 'wrong-place',
+        rule: 'propose says at which index, in which term, the command will stand (contract, Proposal)',
+        evidence: `${elsewhere.leader} said that ${formatCommand(command)} would stand at index ${elsewhere.index} in term ${elsewhere.term}; it is applied at index ${index}, of term ${term}`,
+        lookAt: 'what is the index of the entry that propose has just added?',
+      });
+    const promised =
+      expected === undefined
+        ? 'no propose has named that place'
+        : `${expected.leader} accepted ${formatCommand(expected.command)} for that place`;
+    this.#cluster.fail({
+      kind: 'safety',
+      ruleId: 'command-changed',
+      rule: 'Raft copies a command and never interprets it (contract, Command)',
+      evidence: `${node} applies ${formatCommand(command)} at index ${index}, of term ${term}; ${promised}`,
+      lookAt:
+        'what happens to the text of a command between propose, the messages, the files and apply?',
+    });
+  }
+}

@@ -1,0 +1,42 @@
+/** Checks that snapshots are kept. Without it, a submission that ignores them would pass part D. */
+
+import type { NodeId } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import { machinesOf } from './state-machines.ts';
+import type { RaftCluster } from './types.ts';
+import { COMMIT_WITHIN_MS } from './workload.ts';
+
+/** The time within which a snapshot must be durable on a healthy disk. */
+export const SNAPSHOT_WITHIN_MS = 1000;
+
+/** Restarts the running node with the latest snapshot, which it must then restore. */
+export function expectSnapshotKept(cluster: RaftCluster): void {
+  const machines = machinesOf(cluster);
+  const [node, index] = [...machines.latestSnapshots]
+    .filter(([id]) => cluster.isUp(id))
+    .reduce((a, b) => (b[1] > a[1] ? b : a), ['', 0]);
+  cluster.sometimes('a node was given a snapshot', index > 0);
+  if (index === 0) return;
+  cluster.run(SNAPSHOT_WITHIN_MS);
+  cluster.crash(node);
+  cluster.restart(node);
+  cluster.runUntil(() => machines.appliedUpTo(node) > 0, COMMIT_WITHIN_MS);
+  const restoredTo = machines.restoredUpTo(node);
+  cluster.expect(restoredTo >= index, {
+    kind: 'safety',
+    ruleId: 'snapshot-forgotten',
+    rule: 'After a restart, applying starts over from the latest snapshot (contract, RaftOutputs)',
+    evidence: `${node} was given a snapshot up to index ${index}, and crashed ${formatSeconds(SNAPSHOT_WITHIN_MS)} later or more; then it ${restoredTo === 0 ? 'restored none' : `restored one up to index ${restoredTo}`}`,
+    lookAt: 'what becomes of the data that snapshot() is called with?',
+  });
+}
+
+/** Like `expectSnapshotKept`, for a snapshot that comes while the one before it is being written. */
+export function expectSecondSnapshotKept(cluster: RaftCluster, node: NodeId): void {
+  const machines = machinesOf(cluster);
+  machines.latestSnapshots.clear();
+  machines.takeSnapshot(node, { lag: 1 });
+  cluster.run(cluster.draw.pick([0, 0.5, 1.5]));
+  machines.takeSnapshot(node);
+  expectSnapshotKept(cluster);
+}

@@ -1,0 +1,121 @@
+/**
+ * The state machines that the grader plays, one for each node. Invariants see to it that all apply
+ * the same log, so the state of one is the index up to which it has applied.
+ */
+
+import type { NodeId } from 'faultlab';
+import type { LogIndex, RaftOutputs } from '../contract.ts';
+import { formatCommand, nameOf, padded } from './commands.ts';
+import type { RaftCluster } from './types.ts';
+
+/** The state machine of one node since its last boot. */
+interface StateMachine {
+  /** The last index that it has applied. */
+  index: LogIndex;
+  /** The index of the last snapshot that it restored; 0 if there was none. */
+  restoredTo: LogIndex;
+}
+
+export class StateMachines {
+  readonly #cluster: RaftCluster;
+  readonly #machines = new Map<NodeId, StateMachine>();
+  /** The names of the applied commands by index, without no-ops. */
+  readonly #names: string[] = [];
+  readonly #indexByName = new Map<string, LogIndex>();
+  readonly #snapshotData = new Map<LogIndex, string>();
+  /** The latest snapshot that each node was given. */
+  readonly latestSnapshots = new Map<NodeId, LogIndex>();
+  /** The number of applied entries between snapshots; 0 disables snapshots. */
+  snapshotEvery = 0;
+  /** New snapshots are padded to this length. */
+  snapshotCharacters = 0;
+  restoreCount = 0;
+  /** The index of the last command that any node has applied. */
+  lastCommandIndex: LogIndex = 0;
+
+  constructor(cluster: RaftCluster) {
+    this.#cluster = cluster;
+    cluster.onBoot((node) => this.#machines.set(node, { index: 0, restoredTo: 0 }));
+    cluster.onEmit((node, name, value) => {
+      if (name === 'apply') this.#apply(node, value);
+      else if (name === 'restore') this.#restore(node, value);
+    });
+  }
+
+  #machine(node: NodeId): StateMachine {
+    return this.#machines.get(node) ?? { index: 0, restoredTo: 0 };
+  }
+
+  #apply(node: NodeId, { index, command }: RaftOutputs['apply']): void {
+    const machine = this.#machine(node);
+    machine.index = index;
+    if (typeof command === 'string' && index > this.lastCommandIndex) {
+      const name = nameOf(command);
+      this.lastCommandIndex = index;
+      this.#names[index] = name;
+      this.#indexByName.set(name, index);
+    }
+    if (this.snapshotEvery === 0 || index % this.snapshotEvery !== 0) return;
+    this.#cluster.after(0, () => {
+      if (this.#machine(node) === machine) this.#snapshot(node, index);
+    });
+  }
+
+  /** Gives a node a snapshot of all that it has applied, except the last `lag` entries. */
+  takeSnapshot(node: NodeId, { lag = 0 } = {}): void {
+    const index = this.appliedUpTo(node) - lag;
+    if (index > 0) this.#snapshot(node, index);
+  }
+
+  #snapshot(node: NodeId, index: LogIndex): void {
+    if (!this.#cluster.isUp(node) || this.#cluster.isPaused(node)) return;
+    const data = this.#snapshotData.get(index) ?? this.#serialize(index);
+    this.#snapshotData.set(index, data);
+    this.latestSnapshots.set(node, index);
+    this.#cluster.invoke(node, 'snapshot', index, data);
+  }
+
+  #serialize(index: LogIndex): string {
+    const names = JSON.stringify(this.#names.slice(0, index + 1).flat());
+    return this.snapshotCharacters === 0 ? names : padded(names, this.snapshotCharacters);
+  }
+
+  #restore(node: NodeId, { index, data }: RaftOutputs['restore']): void {
+    this.restoreCount++;
+    const expected = this.#snapshotData.get(index);
+    if (data !== expected || expected === undefined) {
+      const [origin] = [...this.#snapshotData].find(([, text]) => text === data) ?? [];
+      const what = origin === undefined ? formatCommand(data) : `the data of index ${origin}`;
+      this.#cluster.fail({
+        kind: 'safety',
+        ruleId: 'snapshot-content',
+        rule: 'A restored snapshot is one that the state machine has made (Raft §7)',
+        evidence: `${node} restored index ${index} from ${what}; ${expected === undefined ? 'no snapshot was taken there' : `the snapshot was ${formatCommand(expected)}`}`,
+        lookAt:
+          'do the index and the data of a snapshot stay together, and unchanged, on all ways?',
+      });
+    }
+    Object.assign(this.#machine(node), { index, restoredTo: index });
+  }
+
+  appliedUpTo(node: NodeId): LogIndex {
+    return this.#machine(node).index;
+  }
+
+  restoredUpTo(node: NodeId): LogIndex {
+    return this.#machine(node).restoredTo;
+  }
+
+  /** Whether each of `on` has applied the command since its last boot. */
+  isApplied(command: string, on: readonly NodeId[] = this.#cluster.nodes): boolean {
+    const index = this.#indexByName.get(nameOf(command));
+    return index !== undefined && on.every((node) => this.appliedUpTo(node) >= index);
+  }
+
+  isAppliedAnywhere(command: string): boolean {
+    return this.#cluster.nodes.some((node) => this.isApplied(command, [node]));
+  }
+}
+
+export const machinesOf = (cluster: RaftCluster) =>
+  cluster.state('raft state machines', () => new StateMachines(cluster));

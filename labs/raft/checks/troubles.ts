@@ -1,0 +1,114 @@
+/**
+ * Troubles of a minority of followers, one after another. The leader keeps its majority, so no
+ * election can hide a follower that it has given up on, or a window that it has never freed.
+ */
+
+import { type NodeId, sortNodes } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import { lastIndexIn, lastIndexOf } from './steps.ts';
+import type { RaftCluster, RaftMessage } from './types.ts';
+import { raft } from './workload.ts';
+
+const LATE_MS = 700;
+
+export interface Trouble {
+  /** What happens, after the names of the nodes. */
+  readonly text: string;
+  begin(cluster: RaftCluster, minority: readonly NodeId[]): void;
+}
+
+type Fate = 'drop' | number | { duplicateAfterMs: number };
+
+/** A trouble that decides the fate of messages from or to the minority. */
+const ofMessages = (
+  text: string,
+  fateOf: (m: RaftMessage, isInbound: boolean, cluster: RaftCluster) => Fate | undefined,
+): Trouble => ({
+  text,
+  begin: (cluster, minority) =>
+    cluster.filter((m) => {
+      const isInbound = minority.includes(m.to);
+      return isInbound === minority.includes(m.from) ? undefined : fateOf(m, isInbound, cluster);
+    }),
+});
+
+const isSnapshot = (m: RaftMessage) => m.method === 'installSnapshot';
+const carriesLog = (m: RaftMessage) =>
+  isSnapshot(m) || (m.method === 'appendEntries' && lastIndexOf(m.args) > 0);
+
+export const TROUBLES: readonly Trouble[] = [
+  {
+    text: 'cut off',
+    begin: (cluster, minority) => cluster.partition(minority, without(cluster.nodes, ...minority)),
+  },
+  {
+    text: 'paused',
+    begin(cluster, minority) {
+      for (const node of minority) cluster.pause(node);
+    },
+  },
+  ofMessages('nothing arrives', (_, isInbound) => (isInbound ? 'drop' : undefined)),
+  ofMessages('nothing gets out', (_, isInbound) => (isInbound ? undefined : 'drop')),
+  ofMessages('entries are lost', (m, isInbound) =>
+    isInbound && lastIndexIn(m) > 0 ? 'drop' : undefined,
+  ),
+  ofMessages('only heartbeats arrive', (m, isInbound) =>
+    isInbound && carriesLog(m) ? 'drop' : undefined,
+  ),
+  ofMessages('only heartbeats are answered', (m, isInbound) =>
+    !isInbound && carriesLog(m) ? 'drop' : undefined,
+  ),
+  ofMessages('all but heartbeats is late', (m, isInbound) =>
+    isInbound && carriesLog(m) ? LATE_MS : undefined,
+  ),
+  ofMessages('replies are late', (m, isInbound) =>
+    !isInbound && m.kind === 'reply' ? LATE_MS : undefined,
+  ),
+  ofMessages('half of the messages are lost', (_m, _isInbound, { draw }) =>
+    draw.chance(0.5) ? 'drop' : undefined,
+  ),
+  ofMessages('messages overtake each other', (_m, _isInbound, { draw }) =>
+    draw.int(1, draw.pick([10, 60, 400])),
+  ),
+  ofMessages('messages arrive again later', (_m, _isInbound, { draw }) => ({
+    duplicateAfterMs: draw.int(1, LATE_MS),
+  })),
+];
+
+/** The largest minority that does not include the leader. */
+export const minorityBeside = (cluster: RaftCluster, leader: NodeId) =>
+  without(cluster.nodes, leader).slice(0, Math.floor((cluster.nodes.length - 1) / 2));
+
+/**
+ * Goes through all troubles, while commands come. After each, the minority must catch up without a
+ * further command. `afterCommand` runs between commands, and `afterTrouble` once it has caught up.
+ */
+export function troubleMinority(
+  cluster: RaftCluster,
+  hooks: {
+    readonly afterCommand?: (leader: NodeId) => void;
+    readonly afterTrouble?: (what: string) => void;
+  } = {},
+): void {
+  const workload = raft(cluster);
+  const { draw } = cluster;
+  for (const trouble of draw.shuffle(TROUBLES)) {
+    const minority = minorityBeside(cluster, workload.elect());
+    const what = `${sortNodes(minority)}: ${trouble.text}`;
+    cluster.note(what);
+    trouble.begin(cluster, minority);
+    const gapMs = draw.pick([5, 30, 70]);
+    for (let commands = draw.pick([1, 5, 12]); commands > 0; commands--) {
+      const leader = workload.leader();
+      if (leader !== undefined) workload.propose(leader);
+      cluster.run(gapMs);
+      if (leader !== undefined) hooks.afterCommand?.(leader);
+    }
+    cluster.run(draw.pick([0, 0, 600]));
+    cluster.filter(undefined);
+    cluster.heal();
+    for (const node of minority) cluster.resume(node);
+    workload.expectCaughtUp();
+    hooks.afterTrouble?.(what);
+  }
+}
