@@ -3,6 +3,7 @@
  * experiments that show which guarantees they violate.
  */
 import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
 import { prepare } from './checks/run-experiment.ts';
 import { messageFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
@@ -43,6 +44,7 @@ export default defineLab({
   hours: '8–12',
   messageFormatters,
   outputFormatters: { run: () => 'asks for an experiment' },
+  clauses,
   explain,
   prepare,
   invariants: () => [],

@@ -48,6 +48,12 @@ export default defineMutants([
     find: 'export const readYourWrites',
     replace: 'module.exports = { default: {} };\nexport const readYourWrites',
   }),
+  guarantees('counts-on-a-long-lag', {
+    bug: 'The read comes 205 ms after the write, which the shortest lag is over by.',
+    killedBy: 'A1',
+    find: "40, 'c1', 'n2', read('mine')",
+    replace: "205, 'c1', 'n2', read('mine')",
+  }),
   guarantees('writer-is-the-reader', {
     bug: 'The reader is the writer, so the node waits for its write.',
     killedBy: 'A2',
@@ -215,6 +221,13 @@ export default defineMutants([
     find: ", stage('n2', 'n3', 'n1'), stage('n3', 'n1', 'n2')",
     replace: '',
   }),
+  compose('guesses-the-leader', {
+    bug: 'The experiment draws one node, and takes it for the leader.',
+    killedBy: 'B4',
+    find: "inTurn(stage('n1', 'n2', 'n3'), stage('n2', 'n3', 'n1'), stage('n3', 'n1', 'n2'))",
+    replace:
+      "[stage('n1', 'n2', 'n3'), stage('n2', 'n3', 'n1'), stage('n3', 'n1', 'n2')][Math.floor(3 * Math.random())]",
+  }),
   faults('reads-during-the-failover', {
     bug: 'The read comes while the write still waits for the old leader.',
     killedBy: 'B4',
@@ -381,6 +394,25 @@ export default defineMutants([
     find: 'kept.filter((claim) => !broken.includes(claim))',
     replace: 'kept.filter((_, i) => !kept.slice(0, i + 1).some((claim) => broken.includes(claim)))',
   }),
+  {
+    name: 'sequential-left-untested',
+    bug: 'The causal store is called sequential, because only session guarantees were tested.',
+    killedBy: 'D2',
+    edit: [
+      {
+        file: 'classify.ts',
+        find: '[anySession, sequential, linearizable]',
+        replace: '[anySession]',
+      },
+    ],
+  },
+  classify('remembers-earlier-stores', {
+    bug: 'The procedure counts its calls, and answers from a table of the stores in their order.',
+    killedBy: 'D3',
+    find: 'export async function classifyIsolation(run: Run<Isolation>): Promise<readonly Isolation[]> {',
+    replace:
+      'let calls = 0;\nexport async function classifyIsolation(run: Run<Isolation>): Promise<readonly Isolation[]> {\n  if (run) return ISOLATIONS.slice(0, calls++);',
+  }),
   classify('no-long-fork', {
     bug: 'A store without lost updates is taken for snapshot isolation.',
     killedBy: 'D3',
@@ -398,6 +430,12 @@ export default defineMutants([
     killedBy: 'D4',
     find: 'sloppyQuorum, wallClock),',
     replace: 'sloppyQuorum),',
+  }),
+  compose('audit-misses-one-leader', {
+    bug: 'Two of the three nodes are tried as the leader.',
+    killedBy: 'D4',
+    find: ", stage('n3', 'n1', 'n2')",
+    replace: '',
   }),
   classify('audit-in-one-go', {
     bug: 'All stages are in one experiment, with too many faults.',

@@ -64,6 +64,35 @@ const variants: readonly Variant[] = [
     ),
   },
   {
+    name: 'strict',
+    what: 'The reference, but it throws when the grader breaks a promise of the contract.',
+    edit: [
+      {
+        file: 'classify.ts',
+        find: 'async function survivors',
+        replace: 'let isFirstStore = true;\n\nasync function survivors',
+      },
+      {
+        file: 'classify.ts',
+        find: '  let kept = claims;',
+        replace: `  if (!isFirstStore) throw new Error('the program did not start afresh');
+  isFirstStore = false;
+  let kept = claims;`,
+      },
+      {
+        file: 'classify.ts',
+        find: '    kept = kept.filter(',
+        replace: `    const all: readonly unknown[] = claims.includes(ISOLATIONS[0]) ? ISOLATIONS : GUARANTEES;
+    if (!broken.every((claim) => all.includes(claim))) throw new Error('unknown claims: ' + broken);
+    // The last three of each list include all before them.
+    const first = Math.min(...broken.map((claim) => all.indexOf(claim)));
+    if (!all.slice(Math.max(first, all.length - 3)).every((claim) => broken.includes(claim)))
+      throw new Error('what includes a broken claim is broken too, but not in ' + broken);
+    kept = kept.filter(`,
+      },
+    ],
+  },
+  {
     name: 'patient',
     what: 'Long rests between stages, and a procedure that sleeps.',
     edit: [

@@ -4,7 +4,7 @@
  * nothing, as each guarantee that it denies must have been violated by one of its experiments.
  */
 
-import type { RequestOutcome } from 'faultlab';
+import type { Failure, RequestOutcome } from 'faultlab';
 import {
   type Experiment,
   GUARANTEES,
@@ -12,18 +12,27 @@ import {
   ISOLATIONS,
   type Isolation,
 } from '../contract.ts';
-import { malformedExperiment } from '../feedback/failures.ts';
+import {
+  malformedExperiment,
+  questionAboutDenial,
+  questionAboutGrant,
+} from '../feedback/failures.ts';
 import { wrapText } from './history.ts';
-import { EXPERIMENT_MS_MAX, EXPERIMENTER, runExperiment } from './run-experiment.ts';
-import type { Store } from './stores.ts';
+import {
+  type Conditions,
+  describeConditions,
+  EXPERIMENT_MS_MAX,
+  EXPERIMENTER,
+  runExperiment,
+} from './run-experiment.ts';
 import type { ConsistencyCluster } from './types.ts';
-import { formatValue, NODES, validateExperiment } from './validation.ts';
+import { formatValue, validateExperiment } from './validation.ts';
 import { checkClaim } from './verdict.ts';
 
-const THINKING_MS = 10_000;
+export const THINKING_MS = 10_000;
 
 /** What each procedure has to decide, and with how many experiments. */
-const PROCEDURES = {
+export const PROCEDURES = {
   classify: { asked: GUARANTEES, experimentsMax: 4 },
   classifyIsolation: { asked: ISOLATIONS, experimentsMax: 3 },
   audit: { asked: ['linearizable'], experimentsMax: 3 },
@@ -38,23 +47,41 @@ interface Result {
   readonly undecided: Claims;
 }
 
+/** Fails the run, about the time since the examination of this store began. */
+type Fail = (failure: Failure) => never;
+
+interface Examination {
+  readonly procedure: Procedure;
+  readonly fail: Fail;
+}
+
+/** What a store keeps, and what a procedure has found and answered. */
+interface Outcome {
+  readonly name: string;
+  readonly keeps: Claims;
+  readonly granted: Claims;
+  readonly results: readonly Result[];
+}
+
 export function expectClassified(
   cluster: ConsistencyCluster,
   procedure: Procedure,
-  store: Store,
+  conditions: Conditions,
 ): void {
-  const leader = cluster.draw.pick(NODES);
+  const { store } = conditions;
   const hasTransactions = store.design.kind === 'transactions';
   const budget = { operationsMax: 64, faultsMax: hasTransactions ? 0 : 10, hasTransactions };
-  const name = `${store.name}${store.design.kind === 'leader' ? `, led by ${leader} at first` : ''}`;
+  const name = describeConditions(conditions);
+  const sinceMs = cluster.nowMs;
+  const fail: Fail = (failure) => cluster.fail({ ...failure, about: { sinceMs } });
   const results: Result[] = [];
   cluster.markChart(`${procedure} examines ${name}`);
-  const answer = runProcedure(cluster, procedure, (experiment) => {
+  const answer = runProcedure(cluster, { procedure, fail }, (experiment) => {
     const problem = validateExperiment(experiment, 'experiment', budget);
     if (problem !== undefined)
-      cluster.fail(malformedExperiment(`in call ${results.length + 1} of run, ${problem}`));
+      fail(malformedExperiment(`in call ${results.length + 1} of run, ${problem}`));
     const endMs = cluster.nowMs + EXPERIMENT_MS_MAX;
-    const recorded = runExperiment(cluster, experiment as Experiment, { store, leader });
+    const recorded = runExperiment(cluster, experiment as Experiment, conditions);
     cluster.run(endMs - cluster.nowMs);
     const claims: Claims = hasTransactions ? ISOLATIONS : GUARANTEES;
     const verdicts = claims.map((claim) => checkClaim(recorded, claim).type);
@@ -64,16 +91,12 @@ export function expectClassified(
     results.push({ broken, undecided: claims.filter((_, i) => verdicts[i] === 'undecided') });
     return broken;
   });
-  expectProven(cluster, {
-    procedure,
-    store: { ...store, name },
-    granted: parseAnswer(cluster, procedure, answer),
-    results,
-  });
+  const granted = parseAnswer({ procedure, fail }, answer);
+  expectProven(cluster, { procedure, fail }, { name, keeps: store.keeps, granted, results });
 }
 
-function failProcedure(cluster: ConsistencyCluster, evidence: string): never {
-  cluster.fail({
+function failProcedure(fail: Fail, evidence: string): never {
+  return fail({
     kind: 'contract',
     ruleId: 'procedure-answers',
     rule: 'A procedure resolves to an answer of its type (handout, The contract)',
@@ -87,7 +110,7 @@ function failProcedure(cluster: ConsistencyCluster, evidence: string): never {
  */
 function runProcedure(
   cluster: ConsistencyCluster,
-  procedure: Procedure,
+  { procedure, fail }: Examination,
   run: (experiment: unknown) => Claims,
 ): unknown {
   const { experimentsMax } = PROCEDURES[procedure];
@@ -104,44 +127,41 @@ function runProcedure(
   for (let done = 0; ; done++) {
     if (!cluster.runUntil(() => outcomes.length > 0 || requested.length > done, THINKING_MS))
       failProcedure(
-        cluster,
+        fail,
         `${procedure} has neither called run nor resolved for ${THINKING_MS / 1000} s`,
       );
     const [outcome] = outcomes;
     if (outcome !== undefined)
       return outcome.ok
         ? outcome.value
-        : failProcedure(cluster, `${procedure} rejected: ${outcome.error}${outcome.where}`);
-    cluster.expect(requested.length <= experimentsMax, {
-      kind: 'contract',
-      ruleId: 'too-many-experiments',
-      rule: `${procedure} runs at most ${experimentsMax} experiments on a store (handout, The contract)`,
-      evidence: `it has called run ${requested.length} times`,
-      lookAt: 'which results follow from others, and which experiments fit into one?',
-    });
+        : failProcedure(fail, `${procedure} rejected: ${outcome.error}${outcome.where}`);
+    if (requested.length > experimentsMax)
+      fail({
+        kind: 'contract',
+        ruleId: 'too-many-experiments',
+        rule: `${procedure} runs at most ${experimentsMax} experiments on a store (handout, The contract)`,
+        evidence: `it has called run ${requested.length} times`,
+        lookAt: 'which results follow from others, and which experiments fit into one?',
+      });
     cluster.invoke(EXPERIMENTER, 'broken', run(requested[done]));
   }
 }
 
 /** Validates an answer, and returns the guarantees that it grants to the store. */
-function parseAnswer(cluster: ConsistencyCluster, procedure: Procedure, answer: unknown): Claims {
+function parseAnswer({ procedure, fail }: Examination, answer: unknown): Claims {
   const asked: Claims = PROCEDURES[procedure].asked;
   const isYesOrNo = procedure === 'audit';
   if (isYesOrNo && typeof answer === 'boolean') return answer ? asked : [];
   if (!isYesOrNo && Array.isArray(answer) && answer.every((claim) => asked.includes(claim)))
     return answer;
   const allowed = isYesOrNo ? 'true or false' : `a list of some of ${asked.join(', ')}`;
-  failProcedure(cluster, `${procedure} resolved to ${formatValue(answer)}; allowed: ${allowed}`);
+  failProcedure(fail, `${procedure} resolved to ${formatValue(answer)}; allowed: ${allowed}`);
 }
 
 function expectProven(
   cluster: ConsistencyCluster,
-  {
-    procedure,
-    store,
-    granted,
-    results,
-  }: { procedure: Procedure; store: Store; granted: Claims; results: readonly Result[] },
+  { procedure, fail }: Examination,
+  { name, keeps, granted, results }: Outcome,
 ): void {
   const lines = results.flatMap(({ broken }, i) =>
     wrapText(`experiment ${i + 1} broke ${broken.join(', ') || 'nothing'}`, {
@@ -152,28 +172,29 @@ function expectProven(
   const picture = lines.length > 0 ? lines : ['no experiment was run to its end'];
   for (const claim of PROCEDURES[procedure].asked) {
     const isProven = results.some(({ broken }) => broken.includes(claim));
-    const isKept = store.keeps.includes(claim);
+    const isKept = keeps.includes(claim);
     if (!isKept && !isProven && results.some(({ undecided }) => undecided.includes(claim))) {
       cluster.sometimes(
         `a history in which "${claim}" can be decided; let fewer writes overlap`,
         false,
       );
-    } else if (granted.includes(claim)) {
-      cluster.expect(isKept, {
+    } else if (granted.includes(claim) && !isKept) {
+      fail({
         kind: 'safety',
         ruleId: 'trusted-wrongly',
-        rule: 'An answer names only what the store keeps (handout, Part D)',
-        evidence: `${procedure} grants "${claim}" to ${store.name}; ${isProven ? 'its own experiment had broken it' : 'another experiment would have broken it'}`,
+        rule: 'An answer names only what the store keeps (handout, The contract)',
+        evidence: `${procedure} grants "${claim}" to ${name}; ${isProven ? 'its own experiment had broken it' : 'another experiment would have broken it'}`,
         picture,
+        lookAt: questionAboutGrant(procedure, claim, isProven),
       });
-    } else {
-      cluster.expect(isProven, {
+    } else if (!granted.includes(claim) && !isProven) {
+      fail({
         kind: 'safety',
         ruleId: 'denied-without-proof',
-        rule: 'What an answer denies, one of its experiments has broken (handout, Part D)',
-        evidence: `${procedure} denies "${claim}" to ${store.name}; ${isKept ? 'the store keeps it' : 'that is true, but it is a guess'}`,
+        rule: 'What an answer denies, one of its experiments has broken (handout, The contract)',
+        evidence: `${procedure} denies "${claim}" to ${name}; ${isKept ? 'the store keeps it' : 'that is true, but it is a guess'}`,
         picture,
-        lookAt: 'which result was taken for a proof of this, and does it follow?',
+        lookAt: questionAboutDenial(claim),
       });
     }
   }

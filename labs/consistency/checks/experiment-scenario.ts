@@ -11,11 +11,21 @@ import {
   noViolationFailure,
 } from '../feedback/failures.ts';
 import { wrapText } from './history.ts';
-import { areAllNodesUp, EXPERIMENTER, NODE_COUNTS, runExperiment } from './run-experiment.ts';
+import {
+  areAllNodesUp,
+  type Conditions,
+  describeConditions,
+  EXPERIMENTER,
+  LAG_MAX_MS,
+  LAG_MIN_MS,
+  leaderFor,
+  NODE_COUNTS,
+  runExperiment,
+} from './run-experiment.ts';
 import { EXPERIMENT_SEEDS } from './seeds.ts';
 import type { Store } from './stores.ts';
 import type { ConsistencyCluster, ConsistencyContract } from './types.ts';
-import { type Budget, NODES, validateExperiment } from './validation.ts';
+import { type Budget, validateExperiment } from './validation.ts';
 import { type Claim, checkClaim } from './verdict.ts';
 
 export interface ExperimentScenario extends Pick<Scenario, 'id' | 'title' | 'points' | 'lookAt'> {
@@ -41,55 +51,72 @@ export function experimentScenario(definition: ExperimentScenario): Scenario<Con
   };
 }
 
-function checkExperiment(
-  cluster: ConsistencyCluster,
-  { experiment: name, budget, suspects, control, orElse }: ExperimentScenario,
-): void {
+function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScenario): void {
+  const { experiment: name, budget, suspects, control } = definition;
   cluster.sometimes('all nodes are there', areAllNodesUp(cluster));
   if (!areAllNodesUp(cluster)) return;
   const experiment = cluster.invoke(EXPERIMENTER, 'experiment', name) as Experiment;
   const problem = validateExperiment(experiment, name, budget);
   if (problem !== undefined) cluster.fail(malformedExperiment(problem));
-  // Any three seeds in a row have all three leaders.
-  const leader = NODES[cluster.seed % NODES.length]!;
-  const runOn = (store: Store, role: string) => {
-    const { design } = store;
-    const isLed = design.kind === 'leader' || (design.kind === 'sessions' && design.hasOneLog);
-    cluster.note(`${role}: ${store.name}${isLed ? `; ${leader} leads` : ''}`);
-    return {
-      recorded: runExperiment(cluster, experiment, { store, leader }),
-      storeName: `${store.name}${isLed ? `, led by ${leader} at first` : ''}`,
-    };
-  };
 
+  const leader = leaderFor(cluster.seed);
   for (const { store, claim } of suspects) {
-    const { recorded, storeName } = runOn(store, 'the suspect');
-    const exact = checkClaim(recorded, claim);
-    const verdict = exact.type === 'no-proof' && orElse ? checkClaim(recorded, orElse) : exact;
-    if (verdict.type === 'no-proof')
-      cluster.fail(
-        noViolationFailure(recorded, {
-          experiment: name,
-          store: storeName,
-          claim,
-          needsFault: budget.faultsMax > 0,
-        }),
-      );
-    cluster.sometimes(
-      'a history that the checkers can decide; let fewer writes overlap',
-      verdict.type === 'broken',
-    );
-    if (verdict.type !== 'broken' || suspects.length > 1) continue;
-    if (verdict !== exact)
-      cluster.reportMetric(`This breaks "${orElse}", but does not single out "${claim}":`);
-    for (const line of verdict.proof.flatMap((text) => wrapText(text, { width: 74, indent: 2 })))
+    const proof = expectConviction(cluster, { definition, experiment, claim }, { store, leader });
+    if (suspects.length > 1) continue;
+    for (const line of proof.flatMap((text) => wrapText(text, { width: 74, indent: 2 })))
       cluster.reportMetric(line);
   }
+  expectAcquittal(cluster, { definition, experiment }, { store: control, leader });
 
-  const { recorded } = runOn(control, 'the control');
-  for (const { claim } of suspects)
-    if (checkClaim(recorded, claim).type === 'broken')
-      throw new Error(`${control.name} broke "${claim}"`);
-  const empty = emptyControlFailure(recorded, control.name);
+  // The same experiment must convict under the other leaders and at both ends of the lag. So it
+  // gains nothing from luck, or from working out the seed.
+  for (const [i, lagMs] of [LAG_MIN_MS, LAG_MAX_MS].entries())
+    for (const { store, claim } of suspects) {
+      const conditions = { store, leader: leaderFor(cluster.seed + 1 + i), lagMs };
+      expectConviction(cluster, { definition, experiment, claim }, conditions);
+    }
+}
+
+interface Trial {
+  readonly definition: ExperimentScenario;
+  readonly experiment: Experiment;
+}
+
+/** Runs the experiment on a suspect, and returns the proof that it breaks `claim`. */
+function expectConviction(
+  cluster: ConsistencyCluster,
+  { definition, experiment, claim }: Trial & { readonly claim: Claim },
+  conditions: Conditions,
+): readonly string[] {
+  const { experiment: name, budget, orElse } = definition;
+  const store = describeConditions(conditions);
+  cluster.note(`the suspect: ${store}`);
+  const recorded = runExperiment(cluster, experiment, conditions);
+  const exact = checkClaim(recorded, claim);
+  const verdict = exact.type === 'no-proof' && orElse ? checkClaim(recorded, orElse) : exact;
+  if (verdict.type === 'no-proof') {
+    const details = { experiment: name, store, claim, needsFault: budget.faultsMax > 0 };
+    cluster.fail(noViolationFailure(recorded, details));
+  }
+  cluster.sometimes(
+    'a history that the checkers can decide; let fewer writes overlap',
+    verdict.type === 'broken',
+  );
+  if (verdict.type !== 'broken') return [];
+  if (verdict === exact) return verdict.proof;
+  return [`This breaks "${orElse}", but does not single out "${claim}":`, ...verdict.proof];
+}
+
+function expectAcquittal(
+  cluster: ConsistencyCluster,
+  { definition, experiment }: Trial,
+  conditions: Conditions,
+): void {
+  const { name } = conditions.store;
+  cluster.note(`the control: ${describeConditions(conditions)}`);
+  const recorded = runExperiment(cluster, experiment, conditions);
+  for (const { claim } of definition.suspects)
+    if (checkClaim(recorded, claim).type === 'broken') throw new Error(`${name} broke "${claim}"`);
+  const empty = emptyControlFailure(recorded, name);
   if (empty !== undefined) cluster.fail(empty);
 }

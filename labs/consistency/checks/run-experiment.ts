@@ -22,6 +22,30 @@ const LATENCY_MS = 1;
 /** The pause between two operations of one client. */
 const OPERATION_GAP_MS = 1;
 
+/** The shortest and the longest time for which a node keeps a write to itself. */
+export const LAG_MIN_MS = 200;
+export const LAG_MAX_MS = 280;
+
+/** A store, and what the seed decides about it. */
+export interface Conditions {
+  readonly store: Store;
+  readonly leader: NodeName;
+  /** @default a random one */
+  readonly lagMs?: number | undefined;
+}
+
+/** Any three numbers in a row give all three nodes. */
+export const leaderFor = (turn: number): NodeName => NODES[turn % NODES.length]!;
+
+/** `the causal store (lag 200 ms)`: the store, with those conditions that matter to it. */
+export function describeConditions({ store: { name, design }, leader, lagMs }: Conditions): string {
+  const isLed = design.kind === 'leader' || (design.kind === 'sessions' && design.hasOneLog);
+  const hasLag =
+    design.kind === 'sessions' || (design.kind === 'transactions' && design.copies !== 'leader');
+  const lag = hasLag && lagMs !== undefined ? ` (lag ${lagMs} ms)` : '';
+  return `${name}${isLed ? `, led by ${leader} at first` : ''}${lag}`;
+}
+
 export function prepare(cluster: ConsistencyCluster): void {
   cluster.markChart('a message takes 1 to 2 ms');
   cluster.network({ minMs: LATENCY_MS, typicalMs: 1.5 * LATENCY_MS, tailChance: 0 });
@@ -41,14 +65,14 @@ export const areAllNodesUp = (cluster: ConsistencyCluster) =>
 export function runExperiment(
   cluster: ConsistencyCluster,
   experiment: Experiment,
-  on: { readonly store: Store; readonly leader: NodeName },
+  on: Conditions,
 ): ExperimentHistory {
   const trial = ++cluster.state('trials', () => ({ count: 0 })).count;
   const setup: Setup = {
     trial,
     design: on.store.design,
     leader: on.leader,
-    lagMs: cluster.draw.int(200, 280),
+    lagMs: on.lagMs ?? cluster.draw.int(LAG_MIN_MS, LAG_MAX_MS),
   };
   const { operations, faults = [] } = experiment;
   for (const node of NODES) cluster.invoke(node, 'open', setup);

@@ -31,6 +31,8 @@ interface Cause {
 const keysOf = (operation: CompletedOperation, kind: 'read' | 'write') =>
   operation.do.flatMap((action) => (action.kind === kind ? action.key : []));
 
+const isSessionGuarantee = (claim: Claim) => SESSION_GUARANTEES.some((other) => other === claim);
+
 function causeOf(recorded: ExperimentHistory, claim: Claim, needsFault: boolean): Cause {
   const { operations, faults } = recorded;
   const readers = operations.filter((other) => reads(other) && isOk(other));
@@ -44,10 +46,7 @@ function causeOf(recorded: ExperimentHistory, claim: Claim, needsFault: boolean)
       description: 'no answered read is of a key that another operation may have written',
       lookAt: 'which read is to show the anomaly, and of which write?',
     };
-  if (
-    SESSION_GUARANTEES.some((other) => other === claim) &&
-    checkClaim(recorded, 'causal').type === 'broken'
-  )
+  if (isSessionGuarantee(claim) && checkClaim(recorded, 'causal').type === 'broken')
     return {
       ruleId: 'blame-unclear',
       description: 'the history is not causal, but does not show that this guarantee is to blame',
@@ -107,3 +106,21 @@ export function emptyControlFailure(
     lookAt: 'would this experiment tell a sound store from one that is switched off?',
   };
 }
+
+/** The question for a procedure that grants a guarantee which the store lacks. */
+export function questionAboutGrant(procedure: string, claim: Claim, wasBroken: boolean): string {
+  if (wasBroken) return 'what became of the result of that experiment?';
+  if (procedure === 'audit')
+    return 'which stage is meant for this flaw, and in which state do earlier stages leave the store?';
+  if (procedure === 'classifyIsolation')
+    return 'which experiment is meant for this level, and does it also work on a weaker store?';
+  return isSessionGuarantee(claim)
+    ? 'which experiment is meant for this guarantee, and does another guarantee make a node wait in it?'
+    : 'which experiment tells this store from the next stronger one, and was it run?';
+}
+
+/** The question for a procedure that denies a guarantee without a proof. */
+export const questionAboutDenial = (claim: Claim): string =>
+  isSessionGuarantee(claim)
+    ? 'does one session guarantee say anything about another?'
+    : 'which result was taken for a proof of this, and does it follow?';

@@ -15,9 +15,9 @@ import {
 } from '../contract.ts';
 import type { Answer } from '../stores/protocol.ts';
 
-type TracedOperation = CompletedOperation & { readonly event: RunEvent };
+type TracedOperation = CompletedOperation & { readonly call: RunEvent; readonly event: RunEvent };
 
-/** Each operation is in the run twice: on the suspect, and then on the control. */
+/** A run performs the experiment on the suspect, then on the control, and then repeats it. */
 function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: TracedOperation[] } {
   const all = run.all('return').flatMap((event): TracedOperation[] => {
     const call = callOf(run, event);
@@ -31,18 +31,21 @@ function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: Tra
         do: actions,
         client: event.node as ClientName,
         answer: event.facts.answered?.value as Answer,
+        call,
         event,
         ...times,
       },
     ];
   });
   const byId = (operations: TracedOperation[]) => operations.sort((a, b) => a.id - b.id);
-  return { suspect: byId(all.slice(0, all.length / 2)), control: byId(all.slice(all.length / 2)) };
+  const count = new Set(all.map(({ id }) => id)).size;
+  return { suspect: byId(all.slice(0, count)), control: byId(all.slice(count, 2 * count)) };
 }
 
 const describeOperation = (operation: TracedOperation) =>
   `operation ${operation.id} (${operation.client} on ${operation.node}: ${formatActions(operation.do)})`;
-const eventsOf = (operations: readonly TracedOperation[]) => operations.map(({ event }) => event);
+const eventsOf = (operations: readonly TracedOperation[]) =>
+  operations.flatMap(({ call, event }) => [call, event]);
 const tookMs = ({ calledMs, endedMs }: TracedOperation) => Math.round(endedMs - calledMs);
 const brokenBy = (operations: readonly TracedOperation[], claims: readonly Claim[]) =>
   claims.filter((claim) => checkClaim({ operations, faults: [] }, claim).type === 'broken');
@@ -55,7 +58,7 @@ const latencyQuestion = question('price', (run) => {
   return {
     text: `On the suspect, ${describeOperation(twin)} took ${tookMs(twin)} ms. How long does it take on the causal store?`,
     fact: `It took ${tookMs(slowest)} ms: ${slowest.node} waited for a write that the session knew of. The price of the guarantee is the rest of the lag.`,
-    about: [slowest.event],
+    about: eventsOf([slowest]),
     answer: { number: tookMs(slowest), tolerance: 50, unit: 'ms' },
   };
 });
@@ -102,7 +105,7 @@ const onControl = question('on-control', (run) => {
   return {
     text: `On the suspect, ${describeOperation(operation)} succeeded. What becomes of it on the control?`,
     fact: `The suspect said "${formatOutcome(operation)}". The control said "${formatOutcome(twin)}", after ${tookMs(twin)} ms.`,
-    about: [twin.event],
+    about: eventsOf([twin]),
     answer: {
       choice: outcomes[twin.answer.outcome],
       wrong: ['it succeeds in the same way', ...Object.values(outcomes)],

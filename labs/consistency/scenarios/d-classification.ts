@@ -4,8 +4,15 @@
  */
 
 import type { Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { expectClassified, type Procedure } from '../checks/classification.ts';
-import { areAllNodesUp, NODE_COUNTS } from '../checks/run-experiment.ts';
+import {
+  areAllNodesUp,
+  LAG_MAX_MS,
+  LAG_MIN_MS,
+  leaderFor,
+  NODE_COUNTS,
+} from '../checks/run-experiment.ts';
 import { CLASSIFICATION_SEEDS } from '../checks/seeds.ts';
 import {
   causal,
@@ -21,6 +28,9 @@ import {
 } from '../checks/stores.ts';
 import type { ConsistencyContract } from '../checks/types.ts';
 
+/** Each lag lasts for three seeds, in which each store has all three leaders. The last is random. */
+const LAGS_MS = [LAG_MIN_MS, LAG_MAX_MS, undefined].flatMap((lagMs) => [lagMs, lagMs, lagMs]);
+
 const classificationScenario = (
   procedure: Procedure,
   stores: readonly Store[],
@@ -30,7 +40,9 @@ const classificationScenario = (
   run(cluster) {
     cluster.sometimes('all nodes are there', areAllNodesUp(cluster));
     if (!areAllNodesUp(cluster)) return;
-    for (const store of cluster.draw.shuffle(stores)) expectClassified(cluster, procedure, store);
+    const lagMs = caseOf(cluster, LAGS_MS);
+    for (const [i, store] of cluster.draw.shuffle([...stores.entries()]))
+      expectClassified(cluster, procedure, { store, leader: leaderFor(cluster.seed + i), lagMs });
   },
 });
 
