@@ -3,25 +3,24 @@
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
+import { clauses } from './checks/clauses.ts';
+import { ENVELOPE, NETWORK } from './checks/envelope.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { FeatureFileContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
   detectsNewBots,
-  foreignFeatures,
   judgesByEffect,
-  noFeatures,
-  oversizedWeight,
   survivesBadFiles,
   survivesDuplicates,
+  survivesEveryBadFile,
   survivesLostEdges,
   survivesRestarts,
 } from './scenarios/f-fix.ts';
+import { anyFaults, hunts } from './scenarios/h-swarm.ts';
 import { flapsThenStaysDown, oldFileHelps } from './scenarios/r-reproduce.ts';
-
-const NETWORK = { e: 70, g: 1, d: 1 };
 
 export default defineOutage<FeatureFileContract>({
   slug: 'cloudflare-2025',
@@ -44,6 +43,9 @@ export default defineOutage<FeatureFileContract>({
   },
   peers: { e: [], g: ['e', 'd'], d: [], o: [] },
   outputFormatters,
+  clauses,
+  envelope: ENVELOPE,
+  hunts,
   hours: '2–4',
   explain: { points: 20, questions },
   reproduce: [
@@ -70,7 +72,7 @@ export default defineOutage<FeatureFileContract>({
     {
       id: 'F1',
       title: 'each feature is found twice, in more and more shards, and no visitor notices',
-      points: 8,
+      points: 7,
       nodes: NETWORK,
       lookAt: 'what does a file say when every feature is in it twice?',
       run: survivesDuplicates(2),
@@ -78,7 +80,7 @@ export default defineOutage<FeatureFileContract>({
     {
       id: 'F2',
       title: 'no visitor notices when each feature is found four times',
-      points: 6,
+      points: 5,
       nodes: NETWORK,
       lookAt: 'which number of yours is larger than twelve, and why?',
       run: survivesDuplicates(4),
@@ -86,18 +88,18 @@ export default defineOutage<FeatureFileContract>({
     {
       id: 'F3',
       title: 'a weight that is far too large does no harm',
-      points: 6,
+      points: 5,
       nodes: NETWORK,
       lookAt: 'what does one feature of twelve weigh, and who shows it?',
-      run: survivesBadFiles('a weight is a million', oversizedWeight),
+      run: survivesBadFiles('a weight of a million'),
     },
     {
       id: 'F4',
       title: 'a file without features does no harm',
-      points: 6,
+      points: 5,
       nodes: NETWORK,
       lookAt: 'how many features must a file have to be better than the one before?',
-      run: survivesBadFiles('the database has lost all features', noFeatures),
+      run: survivesBadFiles('no features'),
     },
     {
       id: 'F5',
@@ -105,7 +107,7 @@ export default defineOutage<FeatureFileContract>({
       points: 7,
       nodes: NETWORK,
       lookAt: 'who notices that a file judges wrongly, before every edge has it?',
-      run: survivesBadFiles('the database has features of another product', foreignFeatures),
+      run: survivesBadFiles('features of another product'),
     },
     {
       id: 'F6',
@@ -141,6 +143,23 @@ export default defineOutage<FeatureFileContract>({
       seeds: SCRIPTED_SEEDS,
       lookAt: 'what does your rollout do when an edge does not answer?',
       run: survivesLostEdges,
+    },
+    {
+      id: 'F10',
+      title: 'every kind of bad file is stopped, also while edges are gone',
+      points: 2,
+      nodes: NETWORK,
+      seeds: SCRIPTED_SEEDS,
+      lookAt: 'what does your rollout conclude about a file when an edge says nothing?',
+      run: survivesEveryBadFile,
+    },
+    {
+      id: 'F11',
+      title: 'whatever files come, and in any order, visitors are judged rightly',
+      points: 2,
+      seeds: SWARM_SEEDS,
+      lookAt: 'which of the faults in the story does your code not expect?',
+      ...anyFaults,
     },
   ],
 });

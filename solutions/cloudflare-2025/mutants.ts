@@ -290,4 +290,40 @@ export default defineMutants([
     find: 'health?.failed ?? 0',
     replace: 'health?.failed ?? 1',
   }),
+  mutateRollout('forgets-an-edge', {
+    bug: 'The rest of the edges begins one too late in the list: one edge never gets a file.',
+    killedBy: 'F1',
+    find: 'edges.slice(CANARIES)',
+    replace: 'edges.slice(CANARIES + 1)',
+  }),
+  mutateRollout('silent-canary-is-consent', {
+    bug: 'When a canary does not answer, the trial is skipped, so that files still get out.',
+    killedBy: 'F10',
+    find: 'passed += health?.passed ?? 0;',
+    replace: 'if (health === undefined) return true;\npassed += health.passed;',
+  }),
+  {
+    name: 'five-strikes',
+    bug: 'After five refused files the rollout stops. Good files in between do not reset the count.',
+    killedBy: 'F10',
+    edit: [
+      { file: 'rollout.ts', find: LAST_GOOD, replace: `${LAST_GOOD}\n#refused = 0;` },
+      {
+        file: 'rollout.ts',
+        find: ROLL_BACK,
+        replace: `{\nthis.#refused++;\n${ROLL_BACK}\n}`,
+      },
+      {
+        file: 'rollout.ts',
+        find: PUBLISH_START,
+        replace: `if (this.#refused >= 5) return;\n${PUBLISH_START}`,
+      },
+    ],
+  },
+  mutateBots('never-shrinks', {
+    bug: 'A file with fewer features than the last one counts as cut off, even after an unusually long one.',
+    killedBy: 'F11',
+    find: REJECT_FILE,
+    replace: `${REJECT_FILE}\nif (weights.size < this.#weights.size) return;`,
+  }),
 ]);

@@ -60,6 +60,21 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'strict',
+    what: 'The reference, which throws when the system breaks a promise about files.',
+    edit: [
+      inRollout(
+        'const { edges } = this.#fleet;',
+        `const { edges } = this.#fleet;
+    if (file.version !== ++this.#version) throw new Error('file ' + file.version + ' is out of turn');
+    const names = file.features.map(({ name }) => name);
+    if (names.length > 4 * new Set(names).size) throw new Error('too many copies');
+    if (file.version - (this.#lastGood?.version ?? 0) > 5) throw new Error('too many bad files');`,
+      ),
+      inRollout('readonly #fleet: Fleet;', 'readonly #fleet: Fleet;\n#version = 0;'),
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: edges check nothing, and canaries are drawn by chance.',
     edit: fromIndependent('bots.ts', 'rollout.ts'),

@@ -2,13 +2,13 @@
  * The grader's model of the network: which features bots show, what the database says about them,
  * which faults hit the edges, and how visitors were served.
  */
-import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import { type Emitted, nodesOfKind } from 'faultlab';
 import type { Disturbance, Feature, FeatureFile } from '../contract.ts';
-import type { FeatureFileContract } from './types.ts';
+import type { EdgeCluster, FeatureFileContract } from './types.ts';
 
 const GENERATOR = 'g1';
 const DATABASE = 'd1';
-const SHARDS = 10;
+export const SHARDS = 10;
 const COPIES = 2;
 /** The time between two files. Bots change at that rate: one feature goes, and another comes. */
 export const FILE_EVERY_MS = 20_000;
@@ -25,10 +25,14 @@ export interface VisitorCounts {
 
 const NO_VISITORS: VisitorCounts = { rightly: 0, botsPassed: 0, peopleBlocked: 0, failed: 0 };
 
+export const networkOf = (cluster: EdgeCluster) =>
+  cluster.state('network', () => new Network(cluster));
+
 export class Network {
   readonly edges: readonly string[];
-  readonly #cluster: Cluster<FeatureFileContract>;
+  readonly #cluster: EdgeCluster;
   #served: VisitorCounts = NO_VISITORS;
+  readonly #servedByEdge = new Map<string, VisitorCounts>();
   /** The number of the oldest feature that bots show. */
   #oldestFeature = 1;
   #featureFactor = 1;
@@ -42,7 +46,7 @@ export class Network {
   /** Distorts the features that the database returns, while a fault is active. */
   #distort: ((features: readonly Feature[]) => readonly Feature[]) | undefined;
 
-  constructor(cluster: Cluster<FeatureFileContract>) {
+  constructor(cluster: EdgeCluster) {
     this.#cluster = cluster;
     this.edges = nodesOfKind(cluster, 'e');
     cluster.onEmit((...output) => this.#onEmit(...output));
@@ -86,6 +90,18 @@ export class Network {
     return this.#served;
   }
 
+  /** What became of the visitors of each edge since this was last called. */
+  takeServedByEdge(): ReadonlyMap<string, VisitorCounts> {
+    const served = new Map(this.#servedByEdge);
+    this.#servedByEdge.clear();
+    return served;
+  }
+
+  /** The version of the file that an edge was sent last. */
+  sentVersionOf(edge: string): number {
+    return this.#sentVersions.get(edge) ?? 0;
+  }
+
   get crashes(): number {
     return this.#crashes;
   }
@@ -98,7 +114,7 @@ export class Network {
     const newest = this.#lastFile.version;
     return {
       newest,
-      behind: this.edges.filter((edge) => (this.#sentVersions.get(edge) ?? 0) <= newest - 3).length,
+      behind: this.edges.filter((edge) => this.sentVersionOf(edge) <= newest - 3).length,
     };
   }
 
@@ -155,6 +171,13 @@ export class Network {
     });
   }
 
+  /** Makes the query find each feature this often, in all shards at once. */
+  setCopies(copies: number): void {
+    this.#cluster.note(`the query finds each feature ${copies} ×`);
+    for (let shard = 1; shard <= SHARDS; shard++)
+      this.#cluster.invoke(DATABASE, 'changePermissions', shard, copies);
+  }
+
   /** Makes the database return distorted features, or correct ones again with `undefined`. */
   distortFeatures(
     description: string,
@@ -174,6 +197,21 @@ export class Network {
 
   restart(edges: readonly string[]): void {
     for (const edge of edges) this.#cluster.invoke(edge, 'restart');
+  }
+
+  /** Restarts a quarter of the edges, one after another, within the time of one file. */
+  restartAQuarter(): void {
+    const { draw } = this.#cluster;
+    this.#cluster.markChart('a quarter of the edges are restarted, one after another');
+    for (const edge of draw.shuffle(this.edges).slice(0, this.edges.length / 4))
+      this.#cluster.after(draw.real(0, FILE_EVERY_MS), () => this.restart([edge]));
+  }
+
+  /** Crashes the edges at these places of the list for good. */
+  loseEdges(indexes: readonly number[]): void {
+    const lost = indexes.flatMap((index) => this.edges.at(index) ?? []);
+    this.#cluster.markChart(`${lost.join(', ')} are gone for good`);
+    for (const edge of lost) this.#cluster.crash(edge);
   }
 
   /** The operators' remedy: stop generating files, and load an old one everywhere. */
@@ -210,10 +248,12 @@ export class Network {
     for (const edge of this.edges) this.#cluster.invoke(edge, 'bots', names);
   }
 
-  #onEmit(...[, name, value]: Emitted<FeatureFileContract>): void {
+  #onEmit(...[node, name, value]: Emitted<FeatureFileContract>): void {
     if (name === 'made') this.#lastFile = value;
     if (name === 'down') this.#crashes++;
-    if (name === 'served') this.#served = addCounts(this.#served, value);
+    if (name !== 'served') return;
+    this.#served = addCounts(this.#served, value);
+    this.#servedByEdge.set(node, addCounts(this.#servedByEdge.get(node) ?? NO_VISITORS, value));
   }
 }
 

@@ -1,4 +1,5 @@
 /** The types of the outage's nodes, as scenarios see them. */
+import type { Cluster } from 'faultlab';
 import type { DatabaseRpcs, EdgeOutputs, EdgeRpcs, GeneratorOutputs } from '../contract.ts';
 import type { Database } from '../skeleton/system/database.ts';
 import type { Edge } from '../skeleton/system/edge.ts';
@@ -9,3 +10,5 @@ export interface FeatureFileContract {
   rpcs: DatabaseRpcs & EdgeRpcs;
   outputs: EdgeOutputs & GeneratorOutputs;
 }
+
+export type EdgeCluster = Cluster<FeatureFileContract>;

@@ -5,7 +5,7 @@
 import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, type Exchange, exchangesOf, type Trace } from '../../../labs/kit/exchanges.ts';
 import { FILE_EVERY_MS } from '../checks/network.ts';
-import type { FeatureFile, Health } from '../contract.ts';
+import { FEATURES_MAX, type FeatureFile, type Health } from '../contract.ts';
 
 /** A first wave of more edges than this is not a canary. */
 const CANARIES_MAX = 15;
@@ -96,6 +96,7 @@ function flawOf({ features }: FeatureFile, botFeatures: readonly string[]): stri
   if (features.length === 0) return 'it is empty';
   if (!features.some(({ name }) => botFeatures.includes(name))) return 'no bot shows these';
   const weights = new Map(features.map(({ name, weight }) => [name, weight]));
+  if (weights.size > FEATURES_MAX) return 'they do not fit';
   const sum = Math.round([...weights.values()].reduce((a, b) => a + b));
   return sum > 110 || sum < 90 ? `their weights add up to ${sum}` : '';
 }

@@ -1,3 +1,4 @@
+/** Evidence and questions for the findings of part F. */
 import type { Network, VisitorCounts } from '../checks/network.ts';
 import type { FeatureFile, Health } from '../contract.ts';
 

@@ -2,11 +2,11 @@
  * Part R: the trigger. An oversized file takes every edge down. The outage was hard to diagnose
  * because the next file may fit, and the one after it not.
  */
-import type { Cluster, TriggerBudget } from 'faultlab';
+import type { TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { scheduleTrigger } from '../../../labs/kit/outages.ts';
 import { FILE_EVERY_MS, Network, shareOf, subtractCounts } from '../checks/network.ts';
-import type { FeatureFileContract } from '../checks/types.ts';
+import type { EdgeCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
 const TIMES = { atMs: [60_000, 90_000] } as const;
@@ -32,7 +32,7 @@ const DOWN_MS = 300_000;
 /**
  * Runs until the next file is made; returns the share of visitors that were answered from then on.
  */
-function runOneFile(cluster: Cluster<FeatureFileContract>, network: Network): number {
+function runOneFile(cluster: EdgeCluster, network: Network): number {
   cluster.run(SETTLE_MS);
   const before = network.served;
   cluster.run(FILE_EVERY_MS - SETTLE_MS);
@@ -40,7 +40,7 @@ function runOneFile(cluster: Cluster<FeatureFileContract>, network: Network): nu
 }
 
 /** Runs until the trigger is over, and counts how often the network recovered by itself. */
-function runTrigger(cluster: Cluster<FeatureFileContract>): {
+function runTrigger(cluster: EdgeCluster): {
   network: Network;
   recoveries: number;
 } {
@@ -59,14 +59,14 @@ function runTrigger(cluster: Cluster<FeatureFileContract>): {
   return { network, recoveries };
 }
 
-export function flapsThenStaysDown(cluster: Cluster<FeatureFileContract>): void {
+export function flapsThenStaysDown(cluster: EdgeCluster): void {
   const { network, recoveries } = runTrigger(cluster);
   const untilMs = cluster.nowMs + DOWN_MS;
   while (cluster.nowMs < untilMs) {
     const answered = runOneFile(cluster, network);
     cluster.expect(answered <= DOWN_SHARE, {
       ruleId: 'not-down',
-      rule: `In the end, for five minutes, at most ${percent(DOWN_SHARE)} of the visitors are answered (handout, Part R)`,
+      rule: `The goal: in the end, for five minutes, at most ${percent(DOWN_SHARE)} of the visitors are answered (handout, The contract)`,
       evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answered)} were answered; ${network.changedShards} of 10 shards have new permissions`,
       lookAt: 'which shards may the generator ask, and how many features does it find there?',
     });
@@ -76,25 +76,25 @@ export function flapsThenStaysDown(cluster: Cluster<FeatureFileContract>): void 
   );
   cluster.expect(network.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'Only permissions were changed in 2025 (handout, Part R)',
+    rule: 'The goal: only permissions were changed in 2025 (handout, The contract)',
     evidence: `the network is down, but ${network.otherCause}`,
     lookAt: 'what can change about a query whose text and whose table stay the same?',
   });
   cluster.expect(recoveries >= 2, {
     ruleId: 'no-alternation',
-    rule: 'Before that, the network goes down and comes back by itself, twice or more (handout, Part R)',
+    rule: 'The goal: before that, the network goes down and comes back by itself, twice or more (handout, The contract)',
     evidence: `it came back ${recoveries} × before ${formatRoundedSeconds(TRIGGER_OVER_AT_MS)}`,
     lookAt:
       'how many of ten shards must have changed for the next file to be good or bad by chance?',
   });
 }
 
-export function oldFileHelps(cluster: Cluster<FeatureFileContract>): void {
+export function oldFileHelps(cluster: EdgeCluster): void {
   const { network } = runTrigger(cluster);
   const down = runOneFile(cluster, network);
   cluster.expect(down <= DOWN_SHARE, {
     ruleId: 'not-down',
-    rule: 'The trigger takes the network down (handout, Part R)',
+    rule: 'The goal: the trigger takes the network down (handout, The contract)',
     evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(down)} of the visitors were answered`,
     lookAt: 'does R1 pass?',
   });
@@ -103,7 +103,7 @@ export function oldFileHelps(cluster: Cluster<FeatureFileContract>): void {
     const answered = runOneFile(cluster, network);
     cluster.expect(answered >= UP_SHARE, {
       ruleId: 'no-way-back',
-      rule: 'Without new files, and with an old one, visitors are answered again (handout, Part R)',
+      rule: 'The goal: without new files, and with an old one, visitors are answered again (handout, The contract)',
       evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answered)} were answered`,
       lookAt: 'what takes edges down when they have a file that fits?',
     });

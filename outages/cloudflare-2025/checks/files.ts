@@ -1,0 +1,43 @@
+/** What the database may return in place of the right features. */
+import type { Feature } from '../contract.ts';
+
+export type Distortion = (features: readonly Feature[]) => readonly Feature[];
+
+const scaleWeights = (features: readonly Feature[], times: number) =>
+  features.map(({ name, weight }) => ({ name, weight: times * weight }));
+
+const withWeight =
+  (index: number, weight: number): Distortion =>
+  (features) =>
+    features.with(index, { name: features.at(index)?.name ?? '', weight });
+
+/** Adds features that no visitor shows, up to `count`, which together have `weight` of the 100. */
+export const withRareFeatures =
+  (count: number, weight: number): Distortion =>
+  (features) => {
+    const length = count - features.length;
+    const rare = Array.from({ length }, (_, i) => ({
+      name: `rare-${i + 1}`,
+      weight: weight / length,
+    }));
+    return [...scaleWeights(features, 1 - weight / 100), ...rare];
+  };
+
+/**
+ * The bad files, by what is wrong with them. Each is absurd at first sight, or makes an edge block
+ * nearly everybody or nobody: a subtler one would not show in the health of a few edges.
+ */
+export const BAD_FILES = {
+  'no features': () => [],
+  'only three features': (features) => features.slice(0, 3),
+  'a hundred different features': withRareFeatures(100, 88),
+  'features of another product': (features) =>
+    features.map(({ name, weight }) => ({ name: `other-${name}`, weight })),
+  'a weight of a million': withWeight(0, 1_000_000),
+  'a last weight of a thousand': withWeight(-1, 1000),
+  'a weight of minus a million': withWeight(5, -1_000_000),
+  'weights that are all 0': (features) => scaleWeights(features, 0),
+  'weights that are three times too large': (features) => scaleWeights(features, 3),
+} satisfies Record<string, Distortion>;
+
+export type BadFile = keyof typeof BAD_FILES;

@@ -1,0 +1,62 @@
+/** The swarm: bad files, unusual good ones, new bots and lost edges, in any order. */
+import type { Hunt } from 'faultlab';
+import { episodes } from '../../../labs/kit/episodes.ts';
+import { ENVELOPE, type Episode } from '../checks/envelope.ts';
+import { withRareFeatures } from '../checks/files.ts';
+import { FILE_EVERY_MS, networkOf } from '../checks/network.ts';
+import type { EdgeCluster, FeatureFileContract } from '../checks/types.ts';
+import { DETECTED_WITHIN_MS, runChecked, startWithNewPermissions } from '../checks/visitors.ts';
+import { endDistortion, RARE_WEIGHT, survivesBadFilesInARow } from './f-fix.ts';
+
+/** After this many files that were not used, the last one that was lets bots pass. */
+const STALE_AFTER_FILES = 6;
+
+export const anyFaults = episodes<FeatureFileContract, Episode>({
+  envelope: ENVELOPE,
+  counts: [2, 4, 7],
+  begin: startWithNewPermissions,
+  play,
+  end: (cluster) => runChecked(cluster, STALE_AFTER_FILES * FILE_EVERY_MS),
+});
+
+export const hunts: readonly Hunt<FeatureFileContract>[] = [
+  {
+    id: 'H1',
+    title: 'whatever files come, and in any order, visitors are judged rightly',
+    needs: ['F'],
+    lookAt: 'which of the faults in the story does your code not expect?',
+    ...anyFaults,
+  },
+];
+
+function play(cluster: EdgeCluster, episode: Episode): void {
+  const { draw } = cluster;
+  const network = networkOf(cluster);
+  const areEdgesGone = !network.edges.every((edge) => cluster.isUp(edge));
+  network.setCopies(episode.copies);
+  switch (episode.event) {
+    case 'files are bad':
+      // With fewer edges to try it on, a good file is more often refused by chance.
+      survivesBadFilesInARow(cluster, episode.badFile, areEdgesGone ? 1 : episode.badInARow);
+      return;
+    case 'good files have up to 20 features':
+      network.distortFeatures(
+        `good files have ${episode.goodFeatures} features`,
+        withRareFeatures(episode.goodFeatures, RARE_WEIGHT),
+      );
+      runChecked(cluster, STALE_AFTER_FILES * FILE_EVERY_MS);
+      endDistortion(cluster);
+      return;
+    case 'all bots are new':
+      cluster.after(draw.real(0, FILE_EVERY_MS), () => network.replaceBots());
+      cluster.run(FILE_EVERY_MS + DETECTED_WITHIN_MS);
+      runChecked(cluster, FILE_EVERY_MS);
+      return;
+    case 'a quarter of the edges restart':
+      network.restartAQuarter();
+      runChecked(cluster, 4 * FILE_EVERY_MS);
+      return;
+    case 'three edges are gone for good':
+      if (!areEdgesGone) network.loseEdges([draw.int(0, 2), draw.int(30, 40), draw.int(-3, -1)]);
+  }
+}
