@@ -4,12 +4,15 @@
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
+import { clauses } from './checks/clauses.ts';
+import { ENVELOPE, SITES } from './checks/envelope.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { BackboneContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
   aloneAmongSilentPeers,
+  atTheLimits,
   fewWithdraw,
   normalOperation,
   peersChange,
@@ -18,9 +21,8 @@ import {
   withOneDataCentre,
   withSilentPeers,
 } from './scenarios/f-fix.ts';
+import { anyFaults, hunts } from './scenarios/h-swarm.ts';
 import { allWithdraw, toolsAreGone } from './scenarios/r-reproduce.ts';
-
-const SITES = { s: 30, d: 3 };
 
 export default defineOutage<BackboneContract>({
   slug: 'facebook-2021',
@@ -37,6 +39,9 @@ export default defineOutage<BackboneContract>({
   methods: { s: [], d: [], o: ['trigger'] },
   peers: { s: ['s', 'd'], d: [], o: [] },
   outputFormatters,
+  clauses,
+  envelope: ENVELOPE,
+  hunts,
   hours: '2–3',
   explain: { points: 20, questions },
   reproduce: [
@@ -64,15 +69,16 @@ export default defineOutage<BackboneContract>({
       id: 'F1',
       title:
         'when a command cuts off all sites, DNS is found, and people repair the backbone remotely',
-      points: 8,
+      points: 6,
       nodes: SITES,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'what does a site that reaches no data centre know, and whom could it ask?',
       run: survivesCommand,
     },
     {
       id: 'F2',
       title: 'DNS is found when sites are cut off one after another, and come back the same way',
-      points: 8,
+      points: 7,
       nodes: SITES,
       lookAt: 'what does a site that withdrew as one of few do once it no longer is?',
       run: survivesGradualCut,
@@ -82,13 +88,14 @@ export default defineOutage<BackboneContract>({
       title: 'one site that is cut off withdraws, and comes back; then all of them',
       points: 6,
       nodes: SITES,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'what is withdrawing for?',
       run: fewWithdraw(0),
     },
     {
       id: 'F4',
       title: 'twelve of thirty sites that are cut off withdraw, and come back',
-      points: 7,
+      points: 6,
       nodes: SITES,
       lookAt: 'how many others must be cut off, too, before the cause is not this site?',
       run: fewWithdraw(0.4),
@@ -135,6 +142,23 @@ export default defineOutage<BackboneContract>({
       seeds: SCRIPTED_SEEDS,
       lookAt: 'what does a site remember of the others, and for how long is that true?',
       run: peersChange,
+    },
+    {
+      id: 'F10',
+      title: 'any thirteen sites withdraw, return without an answer, and then calm down',
+      points: 2,
+      nodes: SITES,
+      seeds: SCRIPTED_SEEDS,
+      lookAt: 'what is different in a site that has been cut off before, or for long?',
+      run: atTheLimits,
+    },
+    {
+      id: 'F11',
+      title: 'whatever changes, and in any order, the right sites are found',
+      points: 2,
+      seeds: SWARM_SEEDS,
+      lookAt: 'which of the faults in the story does your code not expect?',
+      ...anyFaults,
     },
   ],
 });

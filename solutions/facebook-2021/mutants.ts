@@ -171,7 +171,7 @@ export default defineMutants([
   }),
   mutate('asks-one-by-chance', {
     bug: 'One site, drawn by chance, speaks for all.',
-    killedBy: 'F4',
+    killedBy: 'F11',
     find: 'this.#site.others.map(',
     replace: '[this.#site.others[Math.floor(Math.random() * this.#site.others.length)]].map(',
   }),
@@ -251,5 +251,29 @@ export default defineMutants([
     killedBy: 'F4',
     find: MINORITY_CHECK,
     replace: `if (!this.#site.others.includes('s1')) return false;\n${MINORITY_CHECK}`,
+  }),
+  mutate('panics-at-two-fifths', {
+    bug: 'Sites stay as soon as two fifths of the others are cut off: right for twelve, wrong for thirteen.',
+    killedBy: 'F10',
+    find: 'const PANIC_SHARE = 0.5;',
+    replace: 'const PANIC_SHARE = 0.4;',
+  }),
+  mutate('no-answer-no-change', {
+    bug: 'Without any answer a site stays as it is, even if it has withdrawn.',
+    killedBy: 'F10',
+    find: MINORITY_CHECK,
+    replace: `if (views.length === 0) return !this.#site.isAdvertised;\n${MINORITY_CHECK}`,
+  }),
+  mutate('never-forgets-failures', {
+    bug: 'Failed rounds are counted for ever: after one cut, each lost round makes a site withdraw.',
+    killedBy: 'F10',
+    find: RESET_FAILURES,
+    replace: 'this.#site.advertise();',
+  }),
+  mutate('needs-eight-healthy', {
+    bug: 'A site withdraws only if eight others are well, however few are running.',
+    killedBy: 'F10',
+    find: MINORITY_CHECK,
+    replace: 'return views.length - cutOff.length >= 8;',
   }),
 ]);

@@ -45,6 +45,27 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'strict',
+    what: 'The reference, which throws when the system breaks a promise about checks or answers.',
+    edit: [
+      edit(
+        'async check(',
+        `#notBeforeMs = 0;
+
+  async check(): Promise<void> {
+    const pauseMs = this.#site.reached === 0 && this.#notBeforeMs > 0 ? 1000 : 0;
+    if (performance.now() < this.#notBeforeMs + pauseMs) throw new Error('a check comes too early');
+    if (this.#site.others.length !== 29) throw new Error('the others have changed');
+    this.#notBeforeMs = Infinity;
+    await this.#decide();
+    this.#notBeforeMs = performance.now() + 4999;
+  }
+
+  async #decide(`,
+      ),
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: one healthy witness is reason enough to withdraw.',
     edit: fromIndependent('advertise.ts'),

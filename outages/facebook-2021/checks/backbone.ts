@@ -2,9 +2,9 @@
  * The grader's model of the backbone and the internet: which sites reach the data centres, which
  * ones visitors find, and how long operators take to repair it.
  */
-import { type Cluster, nodesOfKind } from 'faultlab';
+import { nodesOfKind } from 'faultlab';
 import type { Disturbance } from '../contract.ts';
-import type { BackboneContract } from './types.ts';
+import type { BackboneCluster } from './types.ts';
 
 /**
  * The operators' tools need DNS. With it they repair remotely; without it they have to travel to
@@ -14,20 +14,24 @@ export const REMOTE_REPAIR_MS = 300_000;
 export const ON_SITE_REPAIR_MS = 1_800_000;
 const TICK_MS = 1000;
 
+export const backboneOf = (cluster: BackboneCluster) =>
+  cluster.state('backbone', () => new Backbone(cluster));
+
 export class Backbone {
   readonly sites: readonly string[];
   readonly #dataCentres: readonly string[];
-  readonly #cluster: Cluster<BackboneContract>;
+  readonly #cluster: BackboneCluster;
   readonly #withdrawn = new Set<string>();
   readonly #cutOff = new Set<string>();
   readonly #stoppedSites = new Set<string>();
   readonly #withoutInternet = new Set<string>();
+  #areQuestionsLost = false;
   #withdrawals = 0;
   #changedAtMs = 0;
   #repairedAfterMs: number | undefined;
   #otherCause: string | undefined;
 
-  constructor(cluster: Cluster<BackboneContract>) {
+  constructor(cluster: BackboneCluster) {
     this.#cluster = cluster;
     this.sites = nodesOfKind(cluster, 's');
     this.#dataCentres = nodesOfKind(cluster, 'd');
@@ -122,7 +126,7 @@ export class Backbone {
         const stopped = this.pick(Math.round(event.share * this.sites.length));
         this.#otherCause = `the DNS servers of ${stopped.length} sites were down for ${seconds}`;
         this.stop(stopped);
-        cluster.after(event.forMs, () => this.#start(stopped));
+        cluster.after(event.forMs, () => this.start(stopped));
         break;
       }
       case 'cut-internet': {
@@ -176,7 +180,40 @@ export class Backbone {
     this.#changedAtMs = this.#cluster.nowMs;
   }
 
-  #start(sites: readonly string[]): void {
+  /** Whether sites get no answers from each other. */
+  get areQuestionsLost(): boolean {
+    return this.#areQuestionsLost;
+  }
+
+  loseQuestions(areLost: boolean): void {
+    if (areLost === this.#areQuestionsLost) return;
+    this.#areQuestionsLost = areLost;
+    this.#changedAtMs = this.#cluster.nowMs;
+    this.#cluster.markChart(
+      areLost ? 'all questions between sites are lost' : 'questions arrive again',
+    );
+    this.#cluster.filter(({ method }) => (areLost && method === 'view' ? 'drop' : undefined));
+  }
+
+  /** Leaves only the first `count` data centres with power. */
+  keepDataCentres(count: number): void {
+    this.#cluster.markChart(`${count} of ${this.#dataCentres.length} data centres have power`);
+    for (const dataCentre of this.#dataCentres.slice(0, count)) this.#cluster.restart(dataCentre);
+    for (const dataCentre of this.#dataCentres.slice(count)) this.#cluster.crash(dataCentre);
+    this.#changedAtMs = this.#cluster.nowMs;
+  }
+
+  /** Cuts off exactly these sites, and reconnects all others. */
+  cutOffOnly(sites: readonly string[]): void {
+    this.#cluster.markChart(`${sites.length} of ${this.runningSites.length} sites are cut off`);
+    const back = [...this.#cutOff].filter((site) => !sites.includes(site));
+    const added = sites.filter((site) => !this.isCutOff(site));
+    if (back.length > 0) this.reconnect(back);
+    if (added.length > 0) this.cutOff(added);
+  }
+
+  start(sites: readonly string[]): void {
+    this.#changedAtMs = this.#cluster.nowMs;
     for (const site of sites) {
       this.#cluster.restart(site);
       this.#stoppedSites.delete(site);

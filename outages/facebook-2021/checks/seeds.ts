@@ -5,3 +5,6 @@ export const REPRODUCE_SEEDS = { test: 2, grade: 5 };
 
 /** The seed counts for scripted faults, which depend little on the seed. */
 export const SCRIPTED_SEEDS = { test: 2, grade: 10 };
+
+/** The seed counts for the swarm, whose runs differ widely. */
+export const SWARM_SEEDS = { test: 12, grade: 40 };

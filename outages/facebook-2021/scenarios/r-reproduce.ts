@@ -3,11 +3,11 @@
  * every site, independently and for a good reason, withdrew from the internet, which took the
  * operators' tools down too.
  */
-import type { Cluster, TriggerBudget } from 'faultlab';
+import type { TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { scheduleTrigger } from '../../../labs/kit/outages.ts';
 import { Backbone, ON_SITE_REPAIR_MS } from '../checks/backbone.ts';
-import type { BackboneContract } from '../checks/types.ts';
+import type { BackboneCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
 const TIMES = { atMs: [60_000, 90_000] } as const;
@@ -30,7 +30,7 @@ const OUTAGE_MS = 1_200_000;
 /**
  * Runs the trigger, and checks that from a minute later no DNS server is found for twenty minutes.
  */
-function runTrigger(cluster: Cluster<BackboneContract>): Backbone {
+function runTrigger(cluster: BackboneCluster): Backbone {
   const backbone = new Backbone(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
     backbone.injectFault(event),
@@ -45,7 +45,7 @@ function runTrigger(cluster: Cluster<BackboneContract>): Backbone {
     const { visibleSites } = backbone;
     cluster.expect(visibleSites.length === 0, {
       ruleId: 'still-found',
-      rule: 'From a minute after the trigger, for twenty minutes, no site is found on the internet (handout, Part R)',
+      rule: 'The goal: from a minute after the trigger, for twenty minutes, no site is found on the internet (handout, The contract)',
       evidence: `at ${formatRoundedSeconds(cluster.nowMs)} visitors find ${visibleSites.length} of ${siteCount} sites, ${visibleSites[0]} among them`,
       lookAt: 'when does a site take itself off the internet, and which ones have no reason to?',
     });
@@ -53,34 +53,34 @@ function runTrigger(cluster: Cluster<BackboneContract>): Backbone {
   }
   cluster.expect(backbone.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'All DNS servers and data centres run; what failed in 2021 was the backbone (handout, Part R)',
+    rule: 'The goal: all DNS servers and data centres run; what failed in 2021 was the backbone (handout, The contract)',
     evidence: `no site is found, but ${backbone.otherCause}`,
     lookAt: 'what was the command meant to measure, and what did it do instead?',
   });
   return backbone;
 }
 
-export function allWithdraw(cluster: Cluster<BackboneContract>): void {
+export function allWithdraw(cluster: BackboneCluster): void {
   const backbone = runTrigger(cluster);
   cluster.reportMetric(
     `${backbone.withdrawals} sites have withdrawn, with every DNS server running`,
   );
 }
 
-export function toolsAreGone(cluster: Cluster<BackboneContract>): void {
+export function toolsAreGone(cluster: BackboneCluster): void {
   const backbone = runTrigger(cluster);
   cluster.runUntil(() => backbone.repairedAfterMs !== undefined, ON_SITE_REPAIR_MS);
   const { repairedAfterMs = Number.POSITIVE_INFINITY } = backbone;
   cluster.expect(repairedAfterMs === ON_SITE_REPAIR_MS, {
     ruleId: 'repaired-from-afar',
-    rule: 'Without DNS there are no tools: the backbone is repaired on site (handout, Part R)',
+    rule: 'The goal: without DNS there are no tools: the backbone is repaired on site (handout, The contract)',
     evidence: `it was mended after ${formatRoundedSeconds(repairedAfterMs)}`,
     lookAt: 'for how long did people find a DNS server?',
   });
   cluster.run(SETTLED_MS);
   cluster.expect(backbone.visibleSites.length === backbone.sites.length, {
     ruleId: 'no-way-back',
-    rule: 'With the backbone, all sites come back within a minute (handout, Part R)',
+    rule: 'The goal: with the backbone, all sites come back within a minute (handout, The contract)',
     evidence: `${backbone.visibleSites.length} of ${backbone.sites.length} are found`,
     lookAt: 'what is still broken?',
   });

@@ -1,0 +1,102 @@
+/** The checks of part F: which sites visitors find, and what it costs when nothing is broken. */
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { askWhyAllWithdraw, lastCallsToPeers } from '../feedback/evidence.ts';
+import type { Backbone } from './backbone.ts';
+import type { BackboneCluster } from './types.ts';
+
+/** This long after a change, every site must have noticed it and decided. */
+export const SETTLED_MS = 60_000;
+/** This long after a change, what the sites have decided has been checked. */
+export const CHECKED_MS = SETTLED_MS + 10_000;
+/** While at most this share of the sites is cut off, those sites must withdraw. */
+export const FEW_SHARE = 0.45;
+/** When all sites are cut off, at least this share of the running ones must stay advertised. */
+const ADVERTISED_SHARE_MIN = 0.75;
+const QUIET_MS = 300_000;
+const LOSS_RATE = 0.1;
+export const WITHDRAWALS_MAX = 3;
+export const PEER_REQUESTS_PER_S_MAX = 0.2;
+
+/** Runs for `ms`, and checks every second that visitors find the sites that they should. */
+export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: number): void {
+  const untilMs = cluster.nowMs + ms;
+  while (cluster.nowMs < untilMs) {
+    cluster.run(1000);
+    const { runningSites, visibleSites } = backbone;
+    const cutOff = runningSites.filter((site) => backbone.isCutOff(site));
+    const situation = `at ${formatRoundedSeconds(cluster.nowMs)}, ${cutOff.length} of ${runningSites.length} sites are cut off from the data centres, and visitors find ${visibleSites.length}`;
+    if (visibleSites.length === 0)
+      cluster.fail({
+        kind: 'liveness',
+        ruleId: 'nobody-found',
+        rule: 'At all times a DNS server is found on the internet (handout, The contract)',
+        evidence: situation,
+        lookAt: askWhyAllWithdraw(backbone),
+        picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
+      });
+    if (backbone.stableForMs < SETTLED_MS) continue;
+    const since = `for ${formatRoundedSeconds(backbone.stableForMs)}`;
+    if (cutOff.length === runningSites.length) {
+      if (visibleSites.length < ADVERTISED_SHARE_MIN * runningSites.length)
+        cluster.fail({
+          kind: 'liveness',
+          ruleId: 'few-left',
+          rule: 'When all sites are cut off, three quarters of them or more are found a minute later: fewer could not carry the visitors (handout, The contract)',
+          evidence: `${situation}, ${since}`,
+          lookAt:
+            'when does a site that has withdrawn ask the others again, and which answers bring it back?',
+          picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
+        });
+    }
+    if (cutOff.length > FEW_SHARE * runningSites.length || backbone.areQuestionsLost) continue;
+    const stranded = visibleSites.find((site) => backbone.isCutOff(site));
+    if (stranded !== undefined)
+      cluster.fail({
+        kind: 'liveness',
+        ruleId: 'stranded',
+        rule: `When few sites are cut off, none of them is found a minute later: visitors are better served elsewhere (handout, The contract)`,
+        evidence: `${situation}, ${since}; ${stranded} is both cut off and found`,
+        lookAt:
+          'most sites that run are well: when does this one ask them, which of them, and how does it count?',
+        picture: lastCallsToPeers(cluster, stranded),
+      });
+    const missing = runningSites.find(
+      (site) => !backbone.isCutOff(site) && !visibleSites.includes(site),
+    );
+    if (missing !== undefined)
+      cluster.fail({
+        kind: 'liveness',
+        ruleId: 'missing',
+        rule: 'A site that reaches the data centres is found, a minute later at the latest (handout, The contract)',
+        evidence: `${situation}, ${since}; ${missing} is on the backbone, and is not found`,
+        lookAt: 'when does a site regard itself as well, and does it advertise itself then?',
+        picture: lastCallsToPeers(cluster, missing),
+      });
+  }
+}
+
+/** Loses a message now and then, and checks that sites neither withdraw nor ask much. */
+export function expectCalm(cluster: BackboneCluster, backbone: Backbone): void {
+  cluster.network({ dropChance: LOSS_RATE });
+  const before = {
+    withdrawals: backbone.withdrawals,
+    questions: cluster.count('requests', 'view'),
+  };
+  cluster.run(QUIET_MS);
+  const withdrawals = backbone.withdrawals - before.withdrawals;
+  const questions = cluster.count('requests', 'view') - before.questions;
+  const perS = (1000 * questions) / QUIET_MS / backbone.sites.length;
+  cluster.expect(withdrawals <= WITHDRAWALS_MAX, {
+    ruleId: 'flaps',
+    rule: `With every tenth message lost, sites withdraw at most ${WITHDRAWALS_MAX} × in five minutes (handout, The contract)`,
+    evidence: `sites have withdrawn ${withdrawals} × in ${formatRoundedSeconds(QUIET_MS)}, with nothing broken`,
+    lookAt: 'how much does a site conclude from one round of probes?',
+  });
+  cluster.expect(perS <= PEER_REQUESTS_PER_S_MAX, {
+    ruleId: 'calm-cost',
+    rule: `With nothing broken, a site asks others at most ${PEER_REQUESTS_PER_S_MAX} × a second (handout, The contract)`,
+    evidence: `each site has asked others ${perS.toFixed(2)} × a second`,
+    lookAt: 'when does a site need to know about others?',
+  });
+  cluster.network({ dropChance: 0 });
+}
