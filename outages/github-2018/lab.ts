@@ -1,10 +1,13 @@
 /** GitHub, 21 October 2018, in miniature: a failover across regions, and no way back. */
 import { defineOutage } from 'faultlab';
-import { SEEDS } from './checks/seeds.ts';
+import { clauses } from './checks/clauses.ts';
+import { ENVELOPE, NODES } from './checks/envelope.ts';
+import { SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { RegionFailoverContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
+import { faultsInARow } from './scenarios/f-episodes.ts';
 import {
   controllerCutOff,
   eastDies,
@@ -15,9 +18,8 @@ import {
   successiveFailovers,
   survivesCut,
 } from './scenarios/f-fix.ts';
+import { anyFaults, hunts } from './scenarios/h-swarm.ts';
 import { noWayBack, repairedByHand } from './scenarios/r-reproduce.ts';
-
-const NODES = { e: 3, w: 2, k: 1, a: 2 };
 
 export default defineOutage<RegionFailoverContract>({
   slug: 'github-2018',
@@ -40,6 +42,9 @@ export default defineOutage<RegionFailoverContract>({
   peers: { e: ['e', 'w'], w: ['e', 'w'], k: ['e', 'w'], a: ['e', 'w', 'k'], o: [] },
   outputFormatters,
   diagnose,
+  clauses,
+  envelope: ENVELOPE,
+  hunts,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -66,7 +71,7 @@ export default defineOutage<RegionFailoverContract>({
     {
       id: 'F1',
       title: 'a cut of 43 s changes nothing',
-      points: 7,
+      points: 6,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'for whom is the primary gone?',
@@ -75,7 +80,7 @@ export default defineOutage<RegionFailoverContract>({
     {
       id: 'F2',
       title: 'a cut of 100 s changes nothing either',
-      points: 6,
+      points: 5,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'how long is too long, and who says so?',
@@ -84,7 +89,7 @@ export default defineOutage<RegionFailoverContract>({
     {
       id: 'F3',
       title: 'a primary that dies is replaced within half a minute, in its region',
-      points: 7,
+      points: 6,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what do you know about a primary whose neighbours answer?',
@@ -112,7 +117,7 @@ export default defineOutage<RegionFailoverContract>({
       id: 'F6',
       title:
         'in a cut of five minutes the West takes over; no write is forgotten, and the East follows',
-      points: 8,
+      points: 7,
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'when must the East have stopped, and what does it have that nobody else has?',
@@ -144,6 +149,23 @@ export default defineOutage<RegionFailoverContract>({
       seeds: SEEDS,
       lookAt: 'what does your failover assume that is true only the first time?',
       run: successiveFailovers,
+    },
+    {
+      id: 'F10',
+      title: 'a failover works with what earlier faults have left, and when its orders are lost',
+      points: 2,
+      nodes: NODES,
+      seeds: SEEDS,
+      lookAt: 'what does your failover do when an order was not carried out?',
+      run: faultsInARow,
+    },
+    {
+      id: 'F11',
+      title: 'whatever fails, and in any order, there is one primary, and no write is lost',
+      points: 2,
+      seeds: SWARM_SEEDS,
+      lookAt: 'which of the faults in the story does your code not expect?',
+      ...anyFaults,
     },
   ],
 });

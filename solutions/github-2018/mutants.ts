@@ -28,6 +28,12 @@ export default defineMutants([
     find: CUT,
     replace: CUT.replace('43_000', '9000'),
   }),
+  mutateTrigger('two-primaries-briefly', {
+    bug: 'The cut ends soon after the promotion: the regions part, but two primaries write for only a moment.',
+    killedBy: 'R1',
+    find: CUT,
+    replace: CUT.replace('43_000', '20_000'),
+  }),
   mutateTrigger('east-hangs', {
     bug: 'Everything in the East hangs: the failover is as it should be, and hardly a write is only there.',
     killedBy: 'R1',
@@ -280,5 +286,43 @@ export default defineMutants([
     find: 'const answering = replicas',
     replace:
       "const back = replicas.find(({ region, silentMs }) => region === 'east' && silentMs < ANSWERS_MS);\nif (primary.region === 'west' && back !== undefined) return void (await this.#fleet.promote(back.name));\nconst answering = replicas",
+  }),
+  {
+    name: 'rests-after-a-lost-promote',
+    bug: 'After `promote` the failover rests for 35 s, even when the order got no answer.',
+    killedBy: 'F10',
+    edit: [
+      {
+        file: 'failover.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#notBeforeMs = 0;`,
+      },
+      {
+        file: 'failover.ts',
+        find: PROMOTE_BEST,
+        replace:
+          'if (best === undefined || Date.now() < this.#notBeforeMs) return;\nthis.#notBeforeMs = Date.now() + 35_000;\nawait this.#fleet.promote(best.name);',
+      },
+    ],
+  },
+  mutate('three-tries-then-rejoins', {
+    bug: 'When three requests to set writes aside are lost, the database rejoins all the same.',
+    killedBy: 'F10',
+    find: SET_ASIDE_CALL,
+    replace:
+      'const setAside = () => this.#fleet.setAside(name);\nconst setAsideCount = (await setAside()) ?? (await setAside()) ?? (await setAside()) ?? 0;',
+  }),
+  mutate('half-of-the-witnesses', {
+    bug: 'The primary is gone when half of the replicas do not hear it, even if its neighbours do.',
+    killedBy: 'F10',
+    find: '...answering.map(({ sourceSilentMs }) => sourceSilentMs)',
+    replace:
+      'answering.map(({ sourceSilentMs }) => sourceSilentMs).sort((a, b) => a - b)[answering.length >> 1] ?? 0',
+  }),
+  mutate('waits-for-the-whole-west', {
+    bug: 'Nobody is promoted unless both databases in the West have confirmed that the primary is gone.',
+    killedBy: 'F11',
+    find: MEASURE_SILENCE,
+    replace: `if (primary.region === 'east' && answering.filter(({ region }) => region === 'west').length < 2) return;\n${MEASURE_SILENCE}`,
   }),
 ]);

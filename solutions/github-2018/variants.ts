@@ -60,6 +60,29 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'strict',
+    what: 'The reference, which throws when the controller breaks a promise about looks or views.',
+    edit: [
+      edit(
+        LOOK_SIGNATURE,
+        `#isLooking = false;
+
+  async look(view: View): Promise<void> {
+    const names = new Set([view.primary, ...view.replicas].map(({ name }) => name));
+    if (this.#isLooking) throw new Error('two looks at once');
+    if (names.size !== 5 || view.replicas.length !== 4) throw new Error('not five databases');
+    if (view.replicas.some(({ epoch }) => epoch > view.primary.epoch && view.primary.silentMs < 1))
+      throw new Error('the primary is not the one that was promoted last');
+    this.#isLooking = true;
+    await this.#decide(view);
+    this.#isLooking = false;
+  }
+
+  async #decide({ primary, replicas }: View): Promise<void> {`,
+      ),
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: a short lease, and late promotions.',
     edit: fromIndependent('failover.ts'),

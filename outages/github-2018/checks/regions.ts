@@ -2,9 +2,9 @@
  * The grader's model of the two regions: which database took which write, which ones have it, and
  * the faults of the network. No measurement relies on what the student's code reports.
  */
-import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import { type Emitted, nodesOfKind } from 'faultlab';
 import type { Disturbance } from '../contract.ts';
-import type { RegionFailoverContract } from './types.ts';
+import type { RegionCluster, RegionFailoverContract } from './types.ts';
 
 const CONTROLLER = 'k1';
 const EAST_APP = 'a1';
@@ -16,6 +16,14 @@ const WEST_EVERY_MS = 500;
 const WAN_LATENCY_MS = 30;
 /** A write under an old epoch may have been on its way for this long. */
 const IN_FLIGHT_MS = 1000;
+/**
+ * When a cut ends, the controller's first question renews the old primary's lease, a moment before
+ * the order to follow. No failover can prevent that.
+ */
+const LEASE_RENEWED_MS = 2000;
+
+/** The orders of the controller that a failover gives. */
+export type Order = 'promote' | 'setAside' | 'rejoin';
 
 export interface AcknowledgedWrite {
   readonly write: string;
@@ -32,10 +40,13 @@ interface SplitBrainWrite {
   readonly new: AcknowledgedWrite;
 }
 
+export const regionsOf = (cluster: RegionCluster) =>
+  cluster.state('regions', () => new Regions(cluster));
+
 export class Regions {
   readonly east: readonly string[];
   readonly west: readonly string[];
-  readonly #cluster: Cluster<RegionFailoverContract>;
+  readonly #cluster: RegionCluster;
   readonly #acknowledgedWrites: AcknowledgedWrite[] = [];
   /** How many acknowledged writes the databases of each region accepted. */
   readonly #writesByRegion = { east: 0, west: 0 };
@@ -45,18 +56,21 @@ export class Regions {
   /** The first write of the newest epoch. */
   #firstWriteOfNewestEpoch: AcknowledgedWrite | undefined;
   readonly #promotions: { name: string; epoch: number; atMs: number }[] = [];
-  readonly #dropNextSetAsideTo = new Set<string>();
+  /** How many more requests are lost, by order and database: `setAside e1`. */
+  readonly #ordersToLose = new Map<string, number>();
+  readonly #deathsAtMs: number[] = [];
+  #healedAtMs = Number.NEGATIVE_INFINITY;
   #failed = 0;
   #otherCause: string | undefined;
 
-  constructor(cluster: Cluster<RegionFailoverContract>) {
+  constructor(cluster: RegionCluster) {
     this.#cluster = cluster;
     this.east = nodesOfKind(cluster, 'e');
     this.west = nodesOfKind(cluster, 'w');
     cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
     const inEast = new Set([...this.east, EAST_APP]);
     cluster.filter(({ from, to, method }) => {
-      if (method === 'setAside' && this.#dropNextSetAsideTo.delete(to)) return 'drop';
+      if (from === CONTROLLER && this.#isLost(`${method} ${to}`)) return 'drop';
       return inEast.has(from) === inEast.has(to) ? undefined : WAN_LATENCY_MS;
     });
     cluster.onEmit((...output) => this.#onEmit(...output));
@@ -90,6 +104,28 @@ export class Regions {
   /** The database that was promoted last. */
   get primary(): string {
     return this.#promotions.at(-1)?.name ?? 'e1';
+  }
+
+  /** When primaries have died. */
+  get deathsAtMs(): readonly number[] {
+    return this.#deathsAtMs;
+  }
+
+  /** The databases that run, other than the primary. */
+  get replicas(): readonly string[] {
+    return [...this.east, ...this.west].filter(
+      (name) => name !== this.primary && this.#cluster.isUp(name),
+    );
+  }
+
+  /** The replicas that run in the primary's region. */
+  get neighbours(): readonly string[] {
+    const region = this.isPrimaryInEast ? this.east : this.west;
+    return this.replicas.filter((name) => region.includes(name));
+  }
+
+  get isPrimaryInEast(): boolean {
+    return this.east.includes(this.primary);
   }
 
   get setAsideCount(): number {
@@ -197,21 +233,37 @@ export class Regions {
     cluster.after(forMs, () => this.#heal());
   }
 
-  /** Stops a replica from fetching from the first primary, e1. */
+  /** Stops a replica from fetching from the present primary. */
   cutReplica(name: string): void {
-    this.#cluster.markChart(`${name} gets nothing from e1 any more`);
-    this.#cluster.cut(name, 'e1');
+    this.#cluster.markChart(`${name} gets nothing from ${this.primary} any more`);
+    this.#cluster.cut(name, this.primary);
   }
 
-  loseFirstSetAside(): void {
-    this.#cluster.markChart('the first setAside to each database in the East will be lost');
-    for (const name of this.east) this.#dropNextSetAsideTo.add(name);
+  /** Loses the next `count` requests with this order to each database, and no others. */
+  loseOrders(order: Order, count: number): void {
+    const which =
+      count === 1 ? `${order} to each database is` : `${count} of ${order} to each database are`;
+    this.#cluster.markChart(`the next ${which} lost`);
+    this.stopLosingOrders();
+    for (const name of [...this.east, ...this.west])
+      this.#ordersToLose.set(`${order} ${name}`, count);
+  }
+
+  stopLosingOrders(): void {
+    this.#ordersToLose.clear();
+  }
+
+  #isLost(request: string): boolean {
+    const count = this.#ordersToLose.get(request) ?? 0;
+    if (count > 0) this.#ordersToLose.set(request, count - 1);
+    return count > 0;
   }
 
   crash(names: readonly string[]): void {
     this.#cluster.markChart(
       `${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} gone for good`,
     );
+    if (names.includes(this.primary)) this.#deathsAtMs.push(this.#cluster.nowMs);
     for (const name of names) this.#cluster.crash(name);
   }
 
@@ -222,6 +274,7 @@ export class Regions {
 
   #heal(): void {
     this.#cluster.heal();
+    this.#healedAtMs = this.#cluster.nowMs;
     this.#cluster.markChart('the network is back');
   }
 
@@ -258,7 +311,8 @@ export class Regions {
     if (newest === undefined || written.epoch > newest.epoch)
       this.#firstWriteOfNewestEpoch = written;
     else if (written.epoch < newest.epoch && written.atMs > newest.atMs + IN_FLIGHT_MS) {
-      this.#splitBrainWrites.push({ old: written, new: newest });
+      const isUnavoidable = written.atMs < this.#healedAtMs + LEASE_RENEWED_MS;
+      if (!isUnavoidable) this.#splitBrainWrites.push({ old: written, new: newest });
     }
   }
 }

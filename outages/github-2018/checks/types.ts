@@ -1,4 +1,5 @@
 /** The types of the outage's nodes, as scenarios see them. */
+import type { Cluster } from 'faultlab';
 import type { AppOutputs, DatabaseOutputs, DatabaseRpcs } from '../contract.ts';
 import type { App } from '../skeleton/system/app.ts';
 import type { Controller } from '../skeleton/system/controller.ts';
@@ -9,3 +10,5 @@ export interface RegionFailoverContract {
   rpcs: DatabaseRpcs;
   outputs: DatabaseOutputs & AppOutputs;
 }
+
+export type RegionCluster = Cluster<RegionFailoverContract>;

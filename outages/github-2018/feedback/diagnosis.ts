@@ -20,7 +20,8 @@ const RULES_ABOUT_PROMOTION = [
 ];
 const RULES_ABOUT_AVAILABILITY = ['no-primary', 'east-stops'];
 
-export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
+export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
+  const { ruleId, atMs } = finding;
   const commands = exchangesOf(trace, (method) => COMMANDS.includes(method));
   const entriesOf = (exchanges: typeof commands) =>
     mergeRepeats(exchanges.map((command) => exchangeEntry(command)));
@@ -28,14 +29,15 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
     return { title: 'Orders of the controller', moments: entriesOf(commands) };
   if (![...RULES_ABOUT_PROMOTION, ...RULES_ABOUT_AVAILABILITY].includes(ruleId)) return undefined;
   const promotions = commands.filter(({ method }) => method === 'promote');
-  const choice = RULES_ABOUT_PROMOTION.includes(ruleId) ? promotions[0] : undefined;
+  const named = promotions.find(({ args }) => `epoch ${Object(args).epoch}` === about.keys[0]);
+  const choice = RULES_ABOUT_PROMOTION.includes(ruleId) ? (named ?? promotions.at(-1)) : undefined;
   const isBefore = between(0, choice?.atMs ?? atMs);
   const answers = exchangesOf(trace, (method) => method === 'status').filter(
     ({ reply, isLost }) => reply && !isLost && isBefore(reply),
   );
   const lastOfEach = new Map(answers.map((status) => [status.to, status]));
   return {
-    title: `The last answer of each database${choice ? ' before the first promotion' : ''}, and promotions`,
+    title: `The last answer of each database${choice ? ` before ${choice.to} was promoted` : ''}, and promotions`,
     moments: [
       ...[...lastOfEach.values()].map((status) =>
         exchangeEntry(status, undefined, describeOutcome(status).replace(/\.\d+,/g, ',')),

@@ -2,11 +2,11 @@
  * Part R: the trigger. Writes can be lost in many ways. In this one each region has taken writes
  * that the other lacks, so the East cannot rejoin even though nothing is broken any more.
  */
-import type { Cluster, TriggerBudget } from 'faultlab';
+import type { TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { Regions } from '../checks/regions.ts';
-import type { RegionFailoverContract } from '../checks/types.ts';
+import type { RegionCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
 const TIMES = { atMs: [60_000, 90_000], forMs: [0, 60_000] } as const;
@@ -22,7 +22,7 @@ const SPLIT_BRAIN_MIN_MS = 25_000;
 const OBSERVE_AFTER_MS = 60_000;
 
 /** Runs until a minute after the trigger, and checks that the regions have diverged. */
-function runTrigger(cluster: Cluster<RegionFailoverContract>): {
+function runTrigger(cluster: RegionCluster): {
   regions: Regions;
   latencyBeforeMs: number;
 } {
@@ -38,7 +38,7 @@ function runTrigger(cluster: Cluster<RegionFailoverContract>): {
   const [onlyEast, onlyWest] = countDivergedWrites(regions);
   cluster.expect(onlyEast >= DIVERGED_WRITES_MIN && onlyWest >= DIVERGED_WRITES_MIN, {
     ruleId: 'not-parted',
-    rule: `Each side has ${DIVERGED_WRITES_MIN} writes or more that the other lacks (handout, Part R)`,
+    rule: `The goal: each side has ${DIVERGED_WRITES_MIN} writes or more that the other lacks (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${onlyEast} writes are only in the East, and ${onlyWest} only in the West; ${describePromotions(regions)}`,
     lookAt: 'who must be promoted, and who must not hear of it for a long time?',
   });
@@ -57,7 +57,7 @@ const describePromotions = ({ promotions }: Regions) =>
         .map(({ name, atMs }) => `${name} was promoted at ${formatRoundedSeconds(atMs)}`)
         .join(', ');
 
-export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
+export function noWayBack(cluster: RegionCluster): void {
   const { regions, latencyBeforeMs } = runTrigger(cluster);
   const [onlyEast, onlyWest] = countDivergedWrites(regions);
   const { splitBrainWrites } = regions;
@@ -68,13 +68,13 @@ export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
   );
   cluster.expect(regions.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'The network between the regions failed, and nothing else (handout, Part R)',
+    rule: 'The goal: the network between the regions failed, and nothing else (handout, The contract)',
     evidence: `the regions have parted, but ${regions.otherCause}`,
     lookAt: 'who could reach whom on 21 October 2018?',
   });
   cluster.expect(splitMs >= SPLIT_BRAIN_MIN_MS, {
     ruleId: 'no-two-primaries',
-    rule: `Two primaries take writes for ${formatRoundedSeconds(SPLIT_BRAIN_MIN_MS)} or longer (handout, Part R)`,
+    rule: `The goal: two primaries take writes for ${formatRoundedSeconds(SPLIT_BRAIN_MIN_MS)} or longer (handout, The contract)`,
     evidence: `both took writes for ${formatRoundedSeconds(splitMs)}; ${describePromotions(regions)}`,
     lookAt: 'when does the old primary learn that there is a new one?',
   });
@@ -83,20 +83,20 @@ export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
     .filter((name) => regions.east.includes(name));
   cluster.expect(stuck.length === regions.east.length, {
     ruleId: 'way-back',
-    rule: 'A minute after the network is back, no database in the East follows the primary (handout, Part R)',
+    rule: 'The goal: a minute after the network is back, no database in the East follows the primary (handout, The contract)',
     evidence: `${stuck.length} of ${regions.east.length} are behind`,
     lookAt: 'what do databases in the East have that the primary lacks?',
   });
   cluster.expect(latencyMs >= 10 * latencyBeforeMs, {
     ruleId: 'no-wait',
-    rule: 'A write in the East takes ten times as long as before (handout, Part R)',
+    rule: 'The goal: a write in the East takes ten times as long as before (handout, The contract)',
     evidence: `half of them take ${latencyMs} ms or less, and ${latencyBeforeMs} ms before`,
     lookAt: 'where is the primary now?',
   });
 }
 
 /** The operators' remedy, which lost nothing but took them a day. */
-export function repairedByHand(cluster: Cluster<RegionFailoverContract>): void {
+export function repairedByHand(cluster: RegionCluster): void {
   const { regions } = runTrigger(cluster);
   regions.repairByHand();
   cluster.run(30_000);
@@ -105,7 +105,7 @@ export function repairedByHand(cluster: Cluster<RegionFailoverContract>): void {
   cluster.reportMetric(`${regions.setAsideCount} writes are to be brought back in by hand`);
   cluster.expect(behind.length === 0 && lostWrites.length === 0, {
     ruleId: 'not-repaired',
-    rule: 'Once the writes of the East are set aside, its databases follow again (handout, Part R)',
+    rule: 'The goal: once the writes of the East are set aside, its databases follow again (handout, The contract)',
     evidence: `${behind.length === 0 ? 'no database' : behind.join(', ')} behind, ${lostWrites.length} writes lost`,
     lookAt: 'is your trigger over by then?',
   });

@@ -1,0 +1,74 @@
+/** The contract, from which the handout's rules are generated. `failovers.ts` checks part F. */
+import type { Clause } from 'faultlab';
+import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
+import {
+  CUT_MS,
+  LONG_CUT_GAP_MS,
+  PROMOTE_AGAIN_MS,
+  REJOINED_MS,
+  SET_ASIDE_MAX,
+} from './failovers.ts';
+import {
+  CROSS_REGION_FAILOVER_MS,
+  IN_REGION_FAILOVER_MS,
+  LOCAL_LATENCY_MS,
+  SETTLED_MS,
+} from './writes.ts';
+
+const seconds = (ms: number) => `${ms / 1000} s`;
+
+export const clauses: readonly Clause[] = [
+  {
+    id: 'parted',
+    when: IN_PART_R,
+    text: 'A minute after it, **each side** has 50 or more acknowledged writes that the other does not have. **No database in the East** follows the primary, though all of them run and can be reached. A write in the East takes **ten times** as long as before. Once people have set the writes of the East aside, all databases follow again, and nothing is lost.',
+    rules: ['not-parted', 'way-back', 'no-wait', 'not-repaired'],
+  },
+  {
+    id: 'split-brain',
+    when: IN_PART_R,
+    text: 'For 25 s or longer **two primaries** took writes. Only the network has failed.',
+    rules: ['no-two-primaries', 'other-cause'],
+  },
+  {
+    id: 'two-primaries',
+    when: IN_PART_F,
+    text: 'Two primaries never take writes at the same time.',
+  },
+  {
+    id: 'lost-writes',
+    when: IN_PART_F,
+    text: 'An acknowledged write is on the primary in the end, or was set aside for people. Only those from the last second of a primary that dies may be gone.',
+  },
+  {
+    id: 'east-stops',
+    when: IN_PART_F,
+    text: `In a cut of up to 100 s, the East continues to write, for the first ${seconds(CUT_MS)} at least.`,
+  },
+  {
+    id: 'far-primary',
+    when: IN_PART_F,
+    text: `While a database in the East can be the primary, half of the East's writes take ${LOCAL_LATENCY_MS} ms or less. That holds again 20 s after a cut of up to 100 s. After a longer one the primary may stay in the West.`,
+  },
+  {
+    id: 'replacement',
+    when: IN_PART_F,
+    text: `A primary that dies is replaced within ${seconds(IN_REGION_FAILOVER_MS)} if others in its region run, and else within ${seconds(CROSS_REGION_FAILOVER_MS)}. A lost \`promote\` adds ${seconds(PROMOTE_AGAIN_MS)}, and a cut the time that it lasts. In a cut of five minutes the West takes over, and no ${seconds(LONG_CUT_GAP_MS)} pass without a write.`,
+    rules: ['no-primary', 'west-waits'],
+  },
+  {
+    id: 'needless-set-aside',
+    when: IN_PART_F,
+    text: `If a neighbour of a primary that dies was up to date, at most ${SET_ASIDE_MAX} writes are set aside.`,
+  },
+  {
+    id: 'needless-failover',
+    when: IN_PART_F,
+    text: 'Nobody is promoted for cuts of less than 10 s, nor when the controller for 40 s does not reach a primary whose neighbours hear it.',
+  },
+  {
+    id: 'does-not-follow',
+    when: IN_PART_F,
+    text: `Every database that runs follows the primary ${seconds(SETTLED_MS)} after a fault, and ${seconds(REJOINED_MS)} after a cut of over 100 s.`,
+  },
+];

@@ -1,0 +1,26 @@
+/** The swarm: cuts of any length, deaths and lost orders, in any order. */
+import type { Hunt } from 'faultlab';
+import { episodes } from '../../../labs/kit/episodes.ts';
+import { ENVELOPE, type Episode } from '../checks/envelope.ts';
+import { regionsOf } from '../checks/regions.ts';
+import type { RegionFailoverContract } from '../checks/types.ts';
+import { expectNothingLost } from '../checks/writes.ts';
+import { begin, play } from './f-episodes.ts';
+
+export const anyFaults = episodes<RegionFailoverContract, Episode>({
+  envelope: ENVELOPE,
+  counts: [2, 3, 5],
+  begin,
+  play,
+  end: (cluster) => expectNothingLost(cluster, regionsOf(cluster)),
+});
+
+export const hunts: readonly Hunt<RegionFailoverContract>[] = [
+  {
+    id: 'H1',
+    title: 'whatever fails, and in any order, there is one primary, and no write is lost',
+    needs: ['F'],
+    lookAt: 'which of the faults in the story does your code not expect?',
+    ...anyFaults,
+  },
+];
