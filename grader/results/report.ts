@@ -263,6 +263,8 @@ export type Failure = Omit<Finding, 'atMs' | 'story'> & {
     readonly operations?: readonly Pick<DescribedOperation, 'client' | 'callAtMs'>[];
     /** The start of the period that was checked. @default 0 */
     readonly sinceMs?: number;
+    /** Leaves earlier events out of the story, in a run of independent trials. @default 0 */
+    readonly storyFromMs?: number;
     /** The time at which things went wrong, where the story ends. @default the time of detection */
     readonly atMs?: number;
   };

@@ -66,7 +66,7 @@ interface Candidate {
 export function storyOf(
   records: readonly TraceRecord[],
   finding: Finding,
-  { hasDiagnosis = false } = {},
+  { hasDiagnosis = false, fromMs = 0 } = {},
 ): StoryEvent[] {
   const endMs = storyEndMs(finding);
   const allNodes = new Set(records.flatMap(({ node }) => node ?? []));
@@ -82,7 +82,7 @@ export function storyOf(
     (REPLACEABLE_KINDS.has(kind) && annotatedTimesMs.has(atMs)) ||
     (kind === 'emit' && (isAboutClients || (isLarge && highlightedNodes.size === 0)));
   const selected = records.filter(
-    (record) => record.atMs <= endMs && isRelevant(record, inEvidence) && !isRedundant(record),
+    (record) => record.atMs >= fromMs && record.atMs <= endMs && isRelevant(record, inEvidence) && !isRedundant(record),
   );
   const events = hasManyNodes
     ? selected.map((record, i) => ({ record, merged: [], i }))

@@ -8,7 +8,7 @@ import { SWARM } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { restoreLink, slowLink } from '../checks/workload.ts';
 import { mutexSwarm } from './h-swarm.ts';
-import { allClockHistories } from './histories.ts';
+import { allClockHistories } from '../checks/short-histories.ts';
 
 /** The others ask one by one. The holder has heard them all when it releases, and asks again at once. */
 function askAgainAtOnce(cluster: ClocksCluster): void {

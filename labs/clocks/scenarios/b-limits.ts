@@ -8,7 +8,7 @@ import { SWARM } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { randomTexts, slowLink } from '../checks/workload.ts';
 import { broadcastSwarm } from './h-swarm.ts';
-import { allClockHistories } from './histories.ts';
+import { allClockHistories } from '../checks/short-histories.ts';
 
 const ODD_TEXTS = ['yes', 'yes', '', '', '__proto__', 'null', '0', 'a:b|c,d "e"\n', ' é🙂 ', 'yes'];
 

@@ -18,7 +18,7 @@ import {
 } from '../checks/workload.ts';
 import { LOGICAL_MAX } from '../contract.ts';
 import { hlcSwarm } from './h-swarm.ts';
-import { allArrivals } from './histories.ts';
+import { allArrivals } from '../checks/short-histories.ts';
 
 /** Counts the messages that were refused. */
 function refusals(cluster: ClocksCluster): { count: number } {

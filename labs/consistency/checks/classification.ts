@@ -72,8 +72,8 @@ export function expectClassified(
   const hasTransactions = store.design.kind === 'transactions';
   const budget = { operationsMax: 64, faultsMax: hasTransactions ? 0 : 10, hasTransactions };
   const name = describeConditions(conditions);
-  const sinceMs = cluster.nowMs;
-  const fail: Fail = (failure) => cluster.fail({ ...failure, about: { sinceMs } });
+  const storyFromMs = cluster.nowMs;
+  const fail: Fail = (failure) => cluster.fail({ ...failure, about: { storyFromMs } });
   const results: Result[] = [];
   cluster.markChart(`${procedure} examines ${name}`);
   const answer = runProcedure(cluster, { procedure, fail }, (experiment) => {

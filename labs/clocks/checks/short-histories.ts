@@ -5,9 +5,9 @@
 
 import { type NodeId, type NodeIds, planned } from 'faultlab';
 import { allHistories, type ShortHistory, shareOfSeed } from '../../kit/short-histories.ts';
-import { HOUR_MS, MAX_OFFSET_MS } from '../checks/limits.ts';
-import type { ClocksCluster } from '../checks/types.ts';
-import { compareAll, eventsOf, send, sortEverywhere, tick, tickAll } from '../checks/workload.ts';
+import { HOUR_MS, MAX_OFFSET_MS } from './limits.ts';
+import type { ClocksCluster } from './types.ts';
+import { compareAll, eventsOf, send, sortEverywhere, tick, tickAll } from './workload.ts';
 import { LOGICAL_MAX } from '../contract.ts';
 
 const NODE_COUNT = 60;
