@@ -176,6 +176,20 @@ export default defineMutants([
     find: 'seq <= last.seq',
     replace: 'seq === last.seq',
   }),
+  {
+    name: 'old-request-refused-on-arrival',
+    bug: 'An older request is refused when it arrives, and apply skips only the last one.',
+    killedBy: 'B5',
+    edit: [
+      { file: 'server.ts', find: 'seq <= last.seq', replace: 'seq === last.seq' },
+      {
+        file: 'server.ts',
+        find: '    const { isLeader, term, index } =',
+        replace: `    if (args.seq < (this.#sessions.get(args.client)?.seq ?? 0)) return Promise.resolve(NOT_LEADER);
+    const { isLeader, term, index } =`,
+      },
+    ],
+  },
   server('result-not-remembered', {
     bug: 'It is remembered that a request was done, but not what it gave.',
     killedBy: 'B2',

@@ -45,6 +45,24 @@ export function delayNextRequest(cluster: Cluster<KvRaftContract>, kind: Operati
   });
 }
 
+/** Has each follower get one late copy, at `arrivalMs`, of the request that `client` makes in `call`. */
+export function sendLateCopies(
+  cluster: Cluster<KvRaftContract>,
+  { client, leader, arrivalMs }: { client: NodeId; leader: NodeId; arrivalMs: number },
+  call: () => void,
+): void {
+  const remaining = new Set(without(cluster.nodes, leader));
+  const giveUpMs = cluster.nowMs + 2500;
+  cluster.filter((message) => {
+    if (message.from !== client || remaining.size === 0) return undefined;
+    if (remaining.delete(message.to)) return { duplicateAfterMs: arrivalMs - cluster.nowMs };
+    // The client asks the followers only if the leader is silent.
+    return cluster.nowMs < giveUpMs ? 'drop' : undefined;
+  });
+  call();
+  cluster.filter(undefined);
+}
+
 /** Waits for a leader. Returns it with the workload and its first key. */
 export function startWithLeader(cluster: Cluster<KvRaftContract>) {
   const workload = kvWorkload(cluster);

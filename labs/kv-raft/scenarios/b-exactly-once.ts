@@ -1,6 +1,7 @@
 /** Part B: each operation takes effect exactly once (Raft §8; thesis §6.3). */
 
-import { planned, type Scenario } from 'faultlab';
+import { type Cluster, planned, type Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { finish } from '../checks/final-checks.ts';
@@ -14,11 +15,47 @@ import {
   isRequest,
   isSuccessReply,
   readAndFinish,
+  sendLateCopies,
   startWithLeader,
 } from '../checks/steps.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
 import { staleEntries } from './b-stale-entries.ts';
+
+/** Time for a detour of the client, an election, and the client's way to the new leader. */
+const COPY_LATE_MS = 5000;
+
+function repeatAfterNextIsApplied(cluster: Cluster<KvRaftContract>, key: string): void {
+  const workload = kvWorkload(cluster);
+  const { c1 } = cluster.ids;
+  delayNextRequest(cluster, 'put');
+  workload.putAndWait(c1, key);
+  workload.appendAndWait(c1, key);
+  cluster.run(2200);
+}
+
+/**
+ * A new leader gets a client's next request, and then a copy of its last one, while it has applied
+ * neither. The log has them as 5, 6, 5, and only `apply` can tell that the copy is old.
+ */
+function repeatBeforeAnyIsApplied(cluster: Cluster<KvRaftContract>, key: string): void {
+  const workload = kvWorkload(cluster);
+  const { c1 } = cluster.ids;
+  const leader = workload.awaitLeader();
+  const followers = without(cluster.nodes, leader);
+  const arrivalMs = cluster.nowMs + COPY_LATE_MS;
+  for (const node of followers) cluster.invoke(node, 'stall');
+  sendLateCopies(cluster, { client: c1, leader, arrivalMs }, () => workload.appendAndWait(c1, key));
+  cluster.crash(leader);
+  cluster.note(`${leader} has answered the append of ${c1}; the others are slow to apply it`);
+  workload.awaitLeader(followers);
+  workload.append(c1, key);
+  cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 100);
+  cluster.note(`a copy of that append has arrived, behind the next one of ${c1}`);
+  for (const node of followers) cluster.invoke(node, 'unstall');
+  workload.settle();
+  cluster.restart(leader);
+}
 
 export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
   {
@@ -138,10 +175,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
-      delayNextRequest(cluster, 'put');
-      workload.putAndWait(c1, x);
-      workload.appendAndWait(c1, x);
-      cluster.run(2200);
+      caseOf(cluster, [repeatAfterNextIsApplied, repeatBeforeAnyIsApplied])(cluster, x);
       readAndFinish(cluster, c1, x);
     },
   },

@@ -1,6 +1,6 @@
 /** Part B, continued: entries and requests that come back when their time is over (Raft §8). */
 
-import { type Cluster, type NodeId, randomName, type Scenario } from 'faultlab';
+import { type Cluster, randomName, type Scenario } from 'faultlab';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { LATEST_MESSAGE_MS, LONGEST_CLOCK_JUMP_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
@@ -11,6 +11,7 @@ import {
   introduceClients,
   isRequest,
   rejoinStranded,
+  sendLateCopies,
   slowClocks,
   strand,
 } from '../checks/steps.ts';
@@ -38,24 +39,6 @@ const COPY_TIMINGS = [
   { copyMs: SLOWEST_FSYNC_MS - 10, nextMs: 0 },
   { copyMs: 200, nextMs: 215 },
 ];
-
-/** Has each follower get one late copy of a request of `client`, at `arrivalMs`. */
-function sendLateCopies(
-  cluster: Cluster<KvRaftContract>,
-  { client, leader, arrivalMs }: { client: NodeId; leader: NodeId; arrivalMs: number },
-): void {
-  const remaining = new Set(without(cluster.nodes, leader));
-  const giveUpMs = cluster.nowMs + 2500;
-  cluster.filter((message) => {
-    if (message.from !== client || remaining.size === 0) return undefined;
-    if (remaining.delete(message.to)) return { duplicateAfterMs: arrivalMs - cluster.nowMs };
-    // The client asks the followers only if the leader is silent.
-    return cluster.nowMs < giveUpMs ? 'drop' : undefined;
-  });
-  const workload = kvWorkload(cluster);
-  workload.putAndWait(client, workload.keys[0]);
-  cluster.filter(undefined);
-}
 
 /** Operations that would each have an effect if they were repeated while the key holds `base`. */
 function repeatableOperations(
@@ -115,7 +98,7 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const [x, y, z] = workload.keys;
       const leader = introduceClients(cluster);
       const arrivalMs = cluster.nowMs + 2 * ANSWER_WITHIN_MS;
-      sendLateCopies(cluster, { client: c3, leader, arrivalMs });
+      sendLateCopies(cluster, { client: c3, leader, arrivalMs }, () => workload.putAndWait(c3, x));
       const stranded = [c1, c2, c3];
       const others = strand(cluster, leader, stranded);
       slowClocks(cluster, [leader, ...stranded]);
