@@ -2,6 +2,7 @@
 
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { observedState } from './checks/observed-state.ts';
 import { benchmark } from './feedback/benchmark.ts';
@@ -61,6 +62,7 @@ export default defineLab({
   randomize: { names: ['c'], clocksApartMs: 0 },
   prepare: (cluster) => void observedState(cluster),
   clauses,
+  envelope,
   invariants,
   hunts,
   explain,

@@ -127,6 +127,32 @@ export default defineMutants([
     find: 'seq <= last.seq',
     replace: 'seq === last.seq',
   }),
+  {
+    name: 'old-change-refused-on-arrival',
+    bug: 'An older change is refused when it arrives, and apply skips only the last one.',
+    killedBy: 'A8',
+    edit: [
+      { file: 'controller.ts', find: 'seq <= last.seq', replace: 'seq === last.seq' },
+      {
+        file: 'controller.ts',
+        find: '    const config = (await',
+        replace: `    if (numbered.seq < (this.#sessions.get(numbered.client)?.seq ?? 0)) return NOT_LEADER;
+    const config = (await`,
+      },
+    ],
+  },
+  controller('impossible-change-not-remembered', {
+    bug: 'An impossible change is not remembered, and is made when a copy of it comes later.',
+    killedBy: 'A8',
+    find: 'this.#sessions.set(client,',
+    replace: 'if (config !== undefined) this.#sessions.set(client,',
+  }),
+  controller('unknown-number-unconfirmed', {
+    bug: 'A query for a number that is not known here gets the last configuration that is.',
+    killedBy: 'A5',
+    find: 'if (!(await this.#log.sync()))',
+    replace: 'if (num < 0 ? !(await this.#log.sync()) : !this.#log.isLeader)',
+  }),
   // ── Part B: groups and shards ─────────────────────────────────────────────────────────────────
   server('executed-without-the-log', {
     bug: 'The leader executes a write at once, and proposes nothing.',
@@ -261,6 +287,45 @@ export default defineMutants([
     find: '    this.#sessions.set(client, { seq, result });\n    return result;',
     replace:
       '    if (result.done !== false) this.#sessions.set(client, { seq, result });\n    return result;',
+  }),
+  {
+    name: 'old-request-refused-on-arrival',
+    bug: 'An older request is refused when it arrives, and apply skips only the last one.',
+    killedBy: 'B9',
+    edit: [
+      { file: 'shard.ts', find: 'seq <= last.seq', replace: 'seq === last.seq' },
+      {
+        file: 'shard.ts',
+        find: '  get(key: string): string {',
+        replace: `  isOld({ client, seq }: RequestArgs): boolean {
+    return seq < (this.#sessions.get(client)?.seq ?? 0);
+  }
+
+  get(key: string): string {`,
+      },
+      {
+        file: 'server.ts',
+        find: "    if (operation.kind === 'begin') return",
+        replace: `    if (this.#shards.get(this.#shardOf(operation) ?? 0)?.isOld(args)) return refuse('not-ready');
+    if (operation.kind === 'begin') return`,
+      },
+    ],
+  },
+  server('value-read-before-sync', {
+    bug: 'A get takes its value when it arrives, and then only confirms that this node leads.',
+    killedBy: 'B9',
+    find: `      if (!(await this.#log.sync())) return refuse('not-leader');
+      return this.#refusal(this.#shardOf(operation)) ?? this.#get(operation.key);`,
+    replace: `      const reply = this.#get(operation.key);
+      return (await this.#log.sync()) ? reply : refuse('not-leader');`,
+  }),
+  shard('idle-clients-forgotten', {
+    bug: 'A shard forgets a client whose last write is a minute old.',
+    killedBy: 'B10',
+    find: '    const result = this.#perform(operation, now);',
+    replace: `    for (const [id, { result }] of this.#sessions)
+      if ((result.at ?? now) < now - 60_000 * TICKS) this.#sessions.delete(id);
+    const result = this.#perform(operation, now);`,
   }),
   // ── Part C: moving ────────────────────────────────────────────────────────────────────────────
   server('no-freeze', {
@@ -466,6 +531,30 @@ export default defineMutants([
     find: "return state === undefined ? refuse('not-leader') : { ok: true, state };",
     replace: 'return { ok: true, state: state ?? new ShardState().save() };',
   }),
+  shard('results-do-not-move', {
+    bug: 'A shard saves the last number of each client, but not what it was answered.',
+    killedBy: 'C13',
+    find: 'sessions: [...this.#sessions],',
+    replace: 'sessions: [...this.#sessions].map(([id, { seq }]) => [id, { seq, result: {} }]),',
+  }),
+  server('any-copy-deleted', {
+    bug: 'A delete drops every frozen copy of its shard, whichever move it belongs to.',
+    killedBy: 'C14',
+    find: 'return this.#leaving.delete(moveId(entry));',
+    replace: `for (const id of this.#leaving.keys())
+          if (id.endsWith('/' + entry.shard)) this.#leaving.delete(id);
+        return true;`,
+  }),
+  server('fetched-once-per-life', {
+    bug: 'A node asks for a shard only so many times, and then waits for it forever.',
+    killedBy: 'C15',
+    find: '  async #fetch({ num, shard, from }: Arrival): Promise<void> {',
+    replace: `  #fetches: string[] = [];
+
+  async #fetch({ num, shard, from }: Arrival): Promise<void> {
+    this.#fetches.push(moveId({ num, shard }));
+    if (this.#fetches.filter((id) => id === moveId({ num, shard })).length > 4) return;`,
+  }),
   // ── Part D: progress and garbage ──────────────────────────────────────────────────────────────
   server('all-shards-wait', {
     bug: 'While a shard is moving, the group serves none.',
@@ -550,6 +639,35 @@ export default defineMutants([
     killedBy: 'D5',
     find: "return done === null ? refuse('not-leader') : { ok: true };",
     replace: 'return { ok: true };',
+  }),
+  {
+    name: 'garbage-hidden',
+    bug: 'A deleted shard is left out of dump, but stays in every snapshot.',
+    killedBy: 'D6',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'return this.#leaving.delete(moveId(entry));',
+        replace: `this.#deleted.push(this.#leaving.get(moveId(entry)));
+        return this.#leaving.delete(moveId(entry));`,
+      },
+      {
+        file: 'server.ts',
+        find: '  #config = NO_CONFIG;',
+        replace: '  #config = NO_CONFIG;\n  #deleted: unknown[] = [];',
+      },
+      {
+        file: 'server.ts',
+        find: 'config: this.#config,',
+        replace: 'config: this.#config, deleted: this.#deleted,',
+      },
+    ],
+  },
+  server('arrivals-end-with-their-config', {
+    bug: 'The next configuration makes a group forget whom it has yet to tell to delete.',
+    killedBy: 'D8',
+    find: '    this.#config = config;',
+    replace: '    this.#config = config;\n    this.#arrived.clear();',
   }),
   // ── Part E: times ─────────────────────────────────────────────────────────────────────────────
   shard('time-of-the-wall', {
@@ -648,6 +766,19 @@ export default defineMutants([
     find: 'if (isFuture || isSkewed)',
     replace: 'if (isFuture && isSkewed && nowMs < 0)',
   }),
+  {
+    name: 'clocks-of-clients-trusted',
+    bug: 'A write gets its time from the clock of its client, and nobody compares clocks.',
+    killedBy: 'E6',
+    edit: [
+      { file: 'server.ts', find: 'if (isFuture || isSkewed)', replace: 'if (false)' },
+      {
+        file: 'server.ts',
+        find: 'const now = this.#clock.now();',
+        replace: 'const now = Math.max((args.nowMs ?? 0) * TICKS, (args.after ?? 0) + 1);',
+      },
+    ],
+  },
   server('believes-any-time', {
     bug: 'A server compares clocks, but believes any time that a client has seen or asks for.',
     killedBy: 'E6',
@@ -667,6 +798,24 @@ export default defineMutants([
     find: 'clock: this.#clock,',
     replace:
       'clock: Math.max(0, ...[...this.#keys.values()].map((versions) => versions.at(-1)?.[0] ?? 0)),',
+  }),
+  shard('gone-means-empty', {
+    bug: 'A read at a time whose version is gone is not refused, and finds the key empty.',
+    killedBy: 'E8',
+    find: "if (at < this.#clock - HISTORY_MS * TICKS) return { ok: false, error: 'too-old' };",
+    replace: '',
+  }),
+  shard('versions-kept-by-number', {
+    bug: 'Only the last hundred versions of a key are kept, however young the others are.',
+    killedBy: 'E8',
+    find: 'if (kept > 0) versions.splice(0, kept);',
+    replace: 'versions.splice(0, Math.max(kept, versions.length - 100));',
+  }),
+  shard('repetition-gets-a-new-time', {
+    bug: 'A repeated write is not done again, but is answered with the time of the repetition.',
+    killedBy: 'E9',
+    find: 'seq <= last.seq) return last.result;',
+    replace: 'seq <= last.seq) return { ...last.result, at: now };',
   }),
   // ── Part F: transactions ──────────────────────────────────────────────────────────────────────
   client('abort-is-a-commit', {
@@ -863,6 +1012,48 @@ export default defineMutants([
     find: 'if (done !== undefined) await',
     replace: 'await',
   }),
+  shard('cas-ignores-locks', {
+    bug: 'A put and an append wait for a lock, but a cas does not.',
+    killedBy: 'F11',
+    find: 'if (transactions[lockCheck](operation.key))',
+    replace: "if (operation.kind !== 'cas' && transactions[lockCheck](operation.key))",
+  }),
+  shard('decision-for-any-attempt', {
+    bug: 'A decision ends whichever attempt of its client holds a lock.',
+    killedBy: 'F12',
+    find: `    const promised = this.transactions.promised.get(attempt.id);
+    this.transactions.promised.delete(attempt.id);`,
+    replace: `    const clientOf = ({ id }: Attempt) => id.split('/')[0];
+    const promised = [...this.transactions.promised.values()].find(
+      (part) => clientOf(part.attempt) === clientOf(attempt),
+    );
+    this.transactions.promised.delete(promised?.attempt.id ?? '');`,
+  }),
+  {
+    name: 'get-leaves-its-shard-behind',
+    bug: 'A get does not tell its shard what the client has seen, and a read looks for uncertain versions only once.',
+    killedBy: 'F13',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'for (const time of times) this.#clock.observe(time);',
+        replace:
+          "if (operation.kind !== 'get') for (const time of times) this.#clock.observe(time);",
+      },
+      { file: 'client.ts', find: 'const until = (Date.now()', replace: 'let until = (Date.now()' },
+      {
+        file: 'client.ts',
+        find: '      at = uncertain;',
+        replace: '      at = until = uncertain;',
+      },
+    ],
+  },
+  client('told-the-time-of-its-reads', {
+    bug: 'A transaction resolves to the time at which it has read, not to that of its writes.',
+    killedBy: 'F14',
+    find: 'return { at: result.at ?? 0, values: results };',
+    replace: 'return { at, values: results };',
+  }),
   // ── Part G: splits ────────────────────────────────────────────────────────────────────────────
   assignment('splits-forgotten', {
     bug: 'A join makes a configuration without the list of splits.',
@@ -967,7 +1158,7 @@ export default defineMutants([
   }),
   locks('locks-go-up', {
     bug: 'A promise about keys of both halves goes to the new shard with all its keys.',
-    killedBy: 'G4',
+    killedBy: 'G8',
     find: 'else this.promised.set(attempt.id, { ...promised, part: lower });\n      return [{ ...promised, part: upper }];',
     replace: 'else this.promised.delete(attempt.id);\n      return [{ ...promised, part }];',
   }),
@@ -1017,5 +1208,27 @@ export default defineMutants([
     killedBy: 'G1',
     find: '([key]) => key >= at',
     replace: '([key]) => key > at',
+  }),
+  shard('split-by-locale', {
+    bug: 'A split compares keys as a dictionary does, without regard to case.',
+    killedBy: 'G9',
+    find: '([key]) => key >= at',
+    replace: '([key]) => key.toLowerCase() >= at.toLowerCase()',
+  }),
+  server('records-never-end', {
+    bug: 'The record of a transaction is never removed, so its parts are told forever.',
+    killedBy: 'G10',
+    find: '?.transactions.records.delete(entry.attempt.id);',
+    replace: '?.transactions.records.has(entry.attempt.id);',
+  }),
+  server('split-when-nothing-is-promised', {
+    bug: 'A split waits for the locks of its shard, whose transactions wait for a half that has moved on.',
+    killedBy: 'G8',
+    find: '    this.#config = config;\n    const split = config.splits?.[before.splits?.length ?? 0];\n',
+    replace: `    const split = config.splits?.[before.splits?.length ?? 0];
+    const parted = split && this.#shards.get(split.of);
+    if (parted !== undefined && parted.transactions.promised.size > 0) return;
+    this.#config = config;
+`,
   }),
 ]);

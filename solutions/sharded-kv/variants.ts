@@ -107,16 +107,6 @@ const variants: readonly Variant[] = [
     for (const part of parts) times.push(...(await this.#client.prepare(attempt, part)));`,
     ),
   ]),
-  vary('split-when-nothing-is-promised', 'A shard with locks in it is split once they have gone.', [
-    server(
-      '    this.#config = config;\n    const split = config.splits?.[before.splits?.length ?? 0];\n',
-      `    const split = config.splits?.[before.splits?.length ?? 0];
-    const parted = split && this.#shards.get(split.of);
-    if (parted !== undefined && parted.transactions.promised.size > 0) return;
-    this.#config = config;
-`,
-    ),
-  ]),
   vary('reads-key-by-key', 'A snapshot asks for each key separately, even for two in one shard.', [
     client(
       'const results = await this.#perShard(keys, read, SKEWS_MAX);',
@@ -174,6 +164,43 @@ const variants: readonly Variant[] = [
     const waitMs = at / TICKS + MAX_OFFSET_MS - Date.now();
     if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));
     return reply;`,
+    ),
+  ]),
+  vary('strict', 'Throws when the grader breaks a promise of the contract.', [
+    client(
+      '    this.#controllers = controllers;',
+      `    this.#controllers = controllers;
+    if (!controllers.every((id) => id.startsWith('k'))) throw new Error('a controller without k');
+    const isKey = (key) => typeof key === 'string' && key !== '';
+    const isWrite = (key, ...values) => isKey(key) && values.every((v) => typeof v === 'string');
+    const areKeys = (keys) => keys.length > 0 && keys.every(isKey);
+    const accepts = {
+      get: isKey,
+      put: isWrite,
+      append: isWrite,
+      cas: isWrite,
+      putAt: isWrite,
+      snapshot: areKeys,
+      snapshotAt: (at, keys) => Number.isSafeInteger(at) && at > 0 && areKeys(keys),
+      transact: (steps) => areKeys(steps.map(({ key }) => key)),
+      join: (groups) => Object.values(groups).every(areKeys),
+      leave: (groups) => groups.every(isKey),
+      move: (shard, group) => Number.isInteger(shard) && isKey(group),
+      split: (shard, at) => Number.isInteger(shard) && isKey(at),
+      query: Number.isInteger,
+    };
+    let isBusy = false;
+    // A rejection could pass for a refusal, so this ends the run from a timer.
+    const refuse = (why) => setTimeout(() => { throw new Error(why); });
+    for (const [name, isAccepted] of Object.entries(accepts)) {
+      const method = this[name].bind(this);
+      this[name] = (...args) => {
+        if (isBusy) refuse('a second call at a time');
+        if (!isAccepted(...args)) refuse('odd arguments of ' + name);
+        isBusy = true;
+        return method(...args).finally(() => { isBusy = false; });
+      };
+    }`,
     ),
   ]),
   ...onOtherRafts,

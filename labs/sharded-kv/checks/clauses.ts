@@ -1,15 +1,35 @@
 /** The contract of the lab. The handout lists these sentences. */
-import type { Clause } from 'faultlab';
-import { ANSWER_WITHIN_MS, ELECTION_WITHIN_MS, SETTLE_WITHIN_MS } from './workload.ts';
+import type { SimulatedClause } from 'faultlab';
+import { expectOneHistory } from './configs.ts';
+import { AT_REST_PER_SECOND_MAX, expectQuiet, REQUESTS_PER_SECOND_MAX } from './costs.ts';
+import { DELETED_WITHIN_MS, expectDeleted } from './garbage.ts';
+import { observedState } from './observed-state.ts';
+import {
+  expectAllEnd,
+  expectMajoritiesServe,
+  finishPlainKeys,
+  finishTimedKeys,
+  finishTransactedKeys,
+} from './swarm-checks.ts';
+import type { ShardedKvContract } from './types.ts';
+import {
+  ANSWER_WITHIN_MS,
+  ELECTION_WITHIN_MS,
+  SETTLE_WITHIN_MS,
+  shardWorkload,
+} from './workload.ts';
 
-const under = (when: string, clauses: readonly Clause[]) =>
+type ShardClause = SimulatedClause<ShardedKvContract>;
+
+const under = (when: string, clauses: readonly ShardClause[]) =>
   clauses.map((clause) => ({ ...clause, when }));
 
-const ALWAYS: readonly Clause[] = [
+const ALWAYS: readonly ShardClause[] = [
   {
     id: 'linearizability',
     text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**, whatever moves meanwhile. So an operation takes effect **once**.',
     rules: ['linearizability', 'one-client'],
+    afterRecovery: finishPlainKeys,
   },
   {
     id: 'resolves',
@@ -38,6 +58,7 @@ const ALWAYS: readonly Clause[] = [
     id: 'changes',
     text: 'A change makes one configuration, and an impossible change makes none. A query for the latest gets it.',
     rules: ['wrong-config', 'not-once', 'move-ignored', 'config-stale'],
+    afterRecovery: expectOneHistory,
   },
   {
     id: 'balance',
@@ -51,18 +72,24 @@ const ALWAYS: readonly Clause[] = [
     text: 'Nodes that have applied the same log are in the same state.',
     rules: ['one-state', 'backwards'],
   },
-  { id: 'flood', text: 'A client that waits for an answer sends at most 80 requests a second.' },
+  {
+    id: 'flood',
+    text: `A client that waits for one shard, or for the controllers, sends at most ${REQUESTS_PER_SECOND_MAX} requests a second.`,
+  },
 ];
 
-const PROGRESS: readonly Clause[] = [
+const PROGRESS: readonly ShardClause[] = [
   {
     id: 'progress',
-    text: `A group has a leader within ${ELECTION_WITHIN_MS / 1000} s, and an operation ends within ${ANSWER_WITHIN_MS / 1000} s.`,
+    text: `A group has a leader within ${ELECTION_WITHIN_MS / 1000} s, and an operation ends within ${ANSWER_WITHIN_MS / 1000} s, however long it has waited before.`,
     rules: ['no-leader', 'no-answer'],
+    whileFaulty: expectMajoritiesServe,
+    afterRecovery: expectAllEnd,
   },
   {
     id: 'not-settled',
     text: `Every shard is served by its owner within ${SETTLE_WITHIN_MS / 1000} s.`,
+    afterRecovery: (cluster) => shardWorkload(cluster).expectSettled(),
   },
   {
     id: 'independence',
@@ -73,10 +100,14 @@ const PROGRESS: readonly Clause[] = [
     id: 'garbage',
     text: 'A shard that was given away is deleted within 2 s. After many moves, the files of a replica with a few keys have at most 60,000 bytes.',
     rules: ['not-deleted', 'disk-grows'],
+    afterRecovery(cluster) {
+      shardWorkload(cluster).awaitLeaders();
+      expectDeleted(cluster, observedState(cluster).groupIds);
+    },
   },
 ];
 
-const CALM: readonly Clause[] = [
+const CALM: readonly ShardClause[] = [
   {
     id: 'one-request',
     text: 'While leaders and shards stay, a get, put, append or cas takes one request (1.2 on average), and none to a controller.',
@@ -85,15 +116,20 @@ const CALM: readonly Clause[] = [
   { id: 'sent-again', text: 'A moving shard crosses the network once.' },
   {
     id: 'not-quiet',
-    text: 'At rest there are at most 200 messages a second, 10 of them between groups. Those within a group or among the controllers do not count.',
+    text: `At rest there are at most ${AT_REST_PER_SECOND_MAX.all} messages a second, ${AT_REST_PER_SECOND_MAX.betweenGroups} of them between groups. Those within a group or among the controllers do not count.`,
+    afterRecovery(cluster) {
+      cluster.run(DELETED_WITHIN_MS); // lets the last moves and transactions end
+      expectQuiet(cluster, 1);
+    },
   },
 ];
 
-const TIMES: readonly Clause[] = [
+const TIMES: readonly ShardClause[] = [
   {
     id: 'snapshots',
-    text: 'Every version of a key has a **time**. A snapshot at a given time shows, for every key in every shard, the last version up to that time. It shows the same forever.',
+    text: 'Every version of a key has a **time**. A snapshot at a given time shows, for every key in every shard, the last version up to that time. It shows the same forever, or is refused once the time is `HISTORY_MS` old.',
     rules: ['snapshot-inconsistent', 'from-the-future', 'unknown-value', 'not-repeatable'],
+    afterRecovery: finishTimedKeys,
   },
   {
     id: 'snapshot-stale',
@@ -111,11 +147,12 @@ const TIMES: readonly Clause[] = [
   },
 ];
 
-const TRANSACTIONS: readonly Clause[] = [
+const TRANSACTIONS: readonly ShardClause[] = [
   {
     id: 'serializability',
     text: 'Transactions are **serializable**, and the transactions of one client keep their order. A get, put, append or cas counts as a transaction of one step.',
     rules: ['not-serializable', 'transaction-lost'],
+    afterRecovery: finishTransactedKeys,
   },
   {
     id: 'half-a-transaction',
@@ -127,7 +164,7 @@ const TRANSACTIONS: readonly Clause[] = [
   },
 ];
 
-const SPLITS: readonly Clause[] = [
+const SPLITS: readonly ShardClause[] = [
   {
     id: 'splits',
     text: 'A split adds a shard with the same owner, and what was split stays split.',
@@ -143,7 +180,7 @@ const SPLITS: readonly Clause[] = [
   },
 ];
 
-export const clauses: readonly Clause[] = [
+export const clauses: readonly ShardClause[] = [
   ...ALWAYS,
   ...under('Once majorities of the controllers and groups in question can be reached', PROGRESS),
   ...under('When no message is lost', CALM),

@@ -4,6 +4,7 @@
  * groups ask each other for votes before anything else, and later announce the decision.
  */
 import type { Cluster, NodeId, WireMessage } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { isOkBody, requestIn } from '../../kit/store-requests.ts';
@@ -19,9 +20,16 @@ const SLOW_REPLICATION_MS = 60;
 const VOTES_LOST_MS = 600;
 /** How long the decision stays unacknowledged after that, which keeps the record alive. */
 const ACKNOWLEDGEMENTS_LOST_MS = 1000;
+/** Time for a coordinator to tell the other group, before its followers elect another. */
+const TELLING_MS = 60;
 const STEP_WITHIN_MS = 1000;
 
-const purposeOf = ({ method, args }: WireMessage) => `${method} ${requestIn(args)?.operation.kind}`;
+/** The RPC of a message, and its `kind` where one RPC serves several purposes. */
+function purposeOf({ method, args }: WireMessage): string {
+  const content = requestIn(args)?.operation ?? args;
+  const hasKind = typeof content === 'object' && content !== null && 'kind' in content;
+  return hasKind ? `${method} ${content.kind}` : method;
+}
 
 /**
  * Runs a transaction across `p` and `q`. Its coordinator crashes as it applies the decision, which
@@ -82,7 +90,13 @@ function crashAtNextEntry(cluster: Cluster<ShardedKvContract>, leader: NodeId): 
   const before = appliedIndex();
   cluster.runUntil(() => appliedIndex() !== before, STEP_WITHIN_MS);
   // What it has sent since it applied the entry would tell its followers of the commit.
-  cutBetween(cluster, [leader], without(cluster.nodes, leader));
+  const tellsOthers = caseOf(cluster, [false, true]);
+  const unaware = tellsOthers ? nodesOf(cluster, groupOf(leader)) : cluster.nodes;
+  cutBetween(cluster, [leader], without(unaware, leader));
+  if (tellsOthers) {
+    cluster.filter(undefined);
+    cluster.run(TELLING_MS);
+  }
   cluster.crash(leader);
   cluster.note(`${leader} had all votes, and has just applied its next entry`);
 }

@@ -7,6 +7,8 @@ export const SCRIPTED_TIMESTAMPS = { test: 5, grade: 20 };
 /** Scenarios with random operations or a random plan. */
 export const RANDOM = { test: 8, grade: 60 };
 export const RANDOM_MANY = { test: 10, grade: 60 };
+/** Random scenarios whose runs are long, and whose faults the swarm has too. */
+export const RANDOM_COSTLY = { test: 4, grade: 60 };
 /** Scenarios that must hit a narrow window in a move, a split or a commit. */
 export const RACE_SMALL = { test: 5, grade: 30 };
 export const RACE_MEDIUM = { test: 6, grade: 30 };
@@ -14,5 +16,9 @@ export const RACE_LARGE = { test: 6, grade: 40 };
 export const RACE_LARGEST = { test: 8, grade: 40 };
 /** Scenarios with hundreds of operations. */
 export const LONG_RUN = { test: 2, grade: 10 };
+/** Scenarios that wait for a minute. */
+export const VERY_LONG_RUN = { test: 1, grade: 4 };
+/** The swarm. */
+export const SWARM = { test: 12, grade: 60 };
 /** Scenarios that measure traffic or load. */
 export const MEASUREMENT = { test: 3, grade: 10 };

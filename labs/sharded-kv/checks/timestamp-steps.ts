@@ -54,19 +54,19 @@ export function setGroupPClocksAhead(cluster: Cluster<ShardedKvContract>): void 
 export function finishTimestamps(
   cluster: Cluster<ShardedKvContract>,
   keys: readonly string[] = fourKeys(cluster),
+  reader: NodeId = cluster.ids.c1,
 ): void {
-  const { c1 } = cluster.ids;
   const store = timestampWorkload(cluster);
   store.settle();
   shardWorkload(cluster).settle();
   shardWorkload(cluster).expectSettled();
   const read = (count: number) => {
-    store.repeatReads(c1, count);
-    store.snapshot(c1, keys);
-    store.wait(c1);
+    store.repeatReads(reader, count);
+    store.snapshot(reader, keys);
+    store.wait(reader);
     store.expectConsistent();
   };
   read(8);
-  shardWorkload(cluster).failOverAllGroups(c1);
+  shardWorkload(cluster).failOverAllGroups(reader);
   read(2);
 }

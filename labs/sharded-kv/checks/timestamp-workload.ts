@@ -10,6 +10,7 @@ import { HISTORY_MS, MAX_OFFSET_MS, type Snapshot, TICKS, type Timestamp } from 
 import { formatHlc } from '../feedback/format.ts';
 import { aboutOperations } from '../feedback/suspects.ts';
 import { expectLogged, newCall } from './logged-writes.ts';
+import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { ANSWER_WITHIN_MS, firstValue } from './workload.ts';
 
@@ -221,28 +222,25 @@ export class TimestampWorkload {
   /** Repeats the last reads at their timestamps. The results must be the same. */
   repeatReads(client: NodeId, count: number): void {
     for (const { at, keys } of this.reads.slice(-count)) {
-      if (at < this.#newestTimestamp() - (HISTORY_MS / 2) * TICKS) continue;
+      if (at / TICKS < this.#cluster.epochMs + this.#cluster.nowMs - HISTORY_MS / 2) continue;
       this.snapshotAt(client, at, keys);
       this.wait(client);
     }
   }
 
-  #newestTimestamp(): Timestamp {
-    return Math.max(0, ...this.writes.map(({ at }) => at ?? 0));
-  }
-
   /** Runs all checks of timestamps. */
   expectConsistent(): void {
+    const txns = transactionWorkload(this.#cluster);
     for (const read of this.reads)
-      for (const key of read.keys) this.#expectLatestVersion(read, key);
-    this.#expectRepeatable();
+      for (const [i, key] of read.keys.entries())
+        if (!txns.appendsTo(key)) this.#expectLatestVersion(read, key, read.values[i] ?? '');
+    this.expectRepeatable();
     this.#expectSessionOrder();
     this.#expectVersionOrder();
   }
 
   /** Checks that a read returned the latest version of the key at or before its timestamp. */
-  #expectLatestVersion(read: Read, key: string): void {
-    const value = read.values[read.keys.indexOf(key)] as string;
+  #expectLatestVersion(read: Read, key: string, value: string): void {
     const keyWrites = this.writes.filter((write) => write.key === key);
     const returned = keyWrites.find((write) => write.value === value);
     const readDescription = `${read.client} read ${read.keys.join(', ')} at ${formatHlc(this.#cluster, read.at)} (asked ${formatSeconds(read.callAt)}, told ${formatSeconds(read.returnAt)}), ${key} was ${formatReadValue(value)}`;
@@ -299,7 +297,8 @@ export class TimestampWorkload {
       );
   }
 
-  #expectRepeatable(): void {
+  /** Checks that all reads of a key at one time agree. */
+  expectRepeatable(): void {
     const firstReads = new Map<string, Read>();
     for (const read of this.reads)
       for (const [i, key] of read.keys.entries()) {

@@ -4,6 +4,7 @@ import type { Cluster } from 'faultlab';
 import { formatHlc } from '../feedback/format.ts';
 import { aboutOperations } from '../feedback/suspects.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
+import { expectTimesOfTransactions } from './transaction-times.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { fourKeys, shardWorkload } from './workload.ts';
@@ -47,6 +48,8 @@ export function finishTransactions(
   const { reader } = shardWorkload(cluster);
   txns.finish(reader, keys);
   expectAtomicSnapshots(cluster);
+  expectTimesOfTransactions(cluster);
+  timestampWorkload(cluster).expectRepeatable();
   shardWorkload(cluster).failOverAllGroups(reader);
   txns.finish(reader, keys);
 }

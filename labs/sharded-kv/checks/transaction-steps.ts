@@ -24,13 +24,8 @@ export const get = (key: string): Step => ({ kind: 'get', key });
 export function settleOwners(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
   const [keyP, , keyQ] = fourKeys(cluster);
-  for (const [key, group] of [
-    [keyP, 'p'],
-    [keyQ, 'q'],
-  ] as const) {
-    const shard = shardOf(key);
-    if (observedState(cluster).latestConfig.shards[shard] !== group) workload.move(shard, group);
-  }
+  workload.ensureOwner(keyP, 'p');
+  workload.ensureOwner(keyQ, 'q');
   workload.expectSettled();
   cluster.run(1000);
 }

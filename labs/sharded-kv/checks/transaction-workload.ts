@@ -42,7 +42,7 @@ interface Call {
 }
 
 /** `3.12.` → [3, 12]. */
-const listOf = (value: string): readonly number[] =>
+export const listOf = (value: string): readonly number[] =>
   value.split('.').flatMap((token) => (token === '' ? [] : [Number(token)]));
 
 const inputOf = (step: Step): MicroOp =>
@@ -60,11 +60,25 @@ export class TransactionWorkload {
   readonly #cluster: Cluster;
   readonly completed: CompletedTransaction[] = [];
   readonly #pending = new Map<NodeId, PendingTransaction>();
+  /** Transactions that were rejected. Each may have taken effect, at any time. */
+  readonly #rejected: PendingTransaction[] = [];
+  readonly #appendedKeys = new Set<string>();
   #lastValue: number;
+  /** Whether a transaction may be rejected, because late messages look like clock skew. */
+  mayRefuse = false;
 
   constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
     this.#lastValue = firstValue(cluster);
+  }
+
+  get isUsed(): boolean {
+    return this.completed.length + this.#pending.size + this.#rejected.length > 0;
+  }
+
+  /** Whether a key holds a list of this workload's numbers. */
+  appendsTo(key: string): boolean {
+    return this.#appendedKeys.has(key);
   }
 
   isBusy(client: NodeId): boolean {
@@ -72,6 +86,7 @@ export class TransactionWorkload {
   }
 
   append(key: string): Extract<Step, { readonly kind: 'append' }> {
+    this.#appendedKeys.add(key);
     return { kind: 'append', key, value: `${++this.#lastValue}.` };
   }
 
@@ -89,6 +104,11 @@ export class TransactionWorkload {
     this.#invoke({ client, method: step.kind, args, steps: [step], then }, valuesOf);
   }
 
+  invokePlainAndWait(client: NodeId, step: Step): void {
+    this.invokePlain(client, step);
+    this.#wait(ANSWER_WITHIN_MS, [client]);
+  }
+
   #invoke(
     { client, method, args, steps, then }: Call,
     valuesOf: (value: unknown) => CompletedTransaction['values'] | undefined,
@@ -98,11 +118,13 @@ export class TransactionWorkload {
     this.#pending.set(client, pending);
     this.#cluster.request(client, method, args, (outcome) => {
       this.#pending.delete(client);
+      const isTransaction = method === 'transact';
+      if (then) this.#cluster.after(0, then);
+      if (!outcome.ok && isTransaction && this.mayRefuse) return void this.#rejected.push(pending);
       const values = outcome.ok ? valuesOf(outcome.value) : undefined;
       const isValid =
         values?.length === steps.length &&
         steps.every(({ kind }, i) => (kind === 'get') === (typeof values[i] === 'string'));
-      const isTransaction = method === 'transact';
       this.#cluster.expect(isValid, {
         kind: 'contract',
         ruleId: 'no-result',
@@ -124,7 +146,6 @@ export class TransactionWorkload {
         returnAt,
         at,
       });
-      if (then) this.#cluster.after(0, then);
     });
   }
 
@@ -224,7 +245,9 @@ export class TransactionWorkload {
   }
 
   expectSerializable(lookAt?: string): void {
-    const pending = [...this.#pending.values()].map(({ client, steps, callAt }) => {
+    // The client of a rejected transaction has gone on, so that one has no place in its order.
+    const rejected = this.#rejected.map((call, i) => ({ ...call, client: `${call.client}/${i}` }));
+    const pending = [...this.#pending.values(), ...rejected].map(({ client, steps, callAt }) => {
       const input = steps.map(inputOf);
       const returnAt = Number.POSITIVE_INFINITY;
       return { client, input, callAt, returnAt, outcome: 'unknown' as const };

@@ -42,6 +42,8 @@ const ISOLATION_MS = 100;
 /** The limit from a configuration change until all shards are served, once faults are over. */
 export const SETTLE_WITHIN_MS = 6000;
 
+const ODD_TEXTS = ['__proto__', 'constructor', '007', 'a:b,c/d=e|f', '"\\ \n', 'Grüße 😀'];
+
 /** The operations of parts A to D. Snapshot reads are in `timestamp-workload.ts`. */
 export type KeyOperation = Extract<Operation, { readonly key: string }>;
 
@@ -269,6 +271,20 @@ export class ShardWorkload {
 
   split(shard: Shard, at: string): Config {
     return this.changeAndWait(this.#cluster.ids.c1, { kind: 'split', shard, at });
+  }
+
+  /** Gives the shard of a key to a group, unless it has it already. */
+  ensureOwner(key: string, group: GroupId): void {
+    const shard = shardIn(this.observed.latestConfig, key);
+    if (this.observed.latestConfig.shards[shard] !== group) this.move(shard, group);
+  }
+
+  /** Writes keys and values that a format of commands, snapshots or moves may mangle. */
+  writeOddTexts(client: NodeId): void {
+    for (const text of ODD_TEXTS) this.callAndWait(client, { kind: 'put', key: text, value: text });
+    const key = keyIn(this.#cluster, 0, 'emptied');
+    for (const value of [this.newValue(), ''])
+      this.callAndWait(client, { kind: 'put', key, value });
   }
 
   /** Appends a value to one key of each shard, sequentially. */

@@ -1,17 +1,19 @@
 /** Part A: the shard controller, and which group gets which shard. */
 
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
-import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectBalanced } from '../checks/balance.ts';
+import { expectMade, expectOneHistory, formatWithGroups, isSameConfig } from '../checks/configs.ts';
+import { expectNoFlood } from '../checks/costs.ts';
+import { hearAfterAMinute, repeatBehindNext } from '../checks/late-requests.ts';
 import { actions, delayNextRequest, healAllFaults, isSuccessReply } from '../checks/nemesis.ts';
-import { CONTROLLERS, observedState, splitsKey } from '../checks/observed-state.ts';
+import { CONTROLLERS, observedState } from '../checks/observed-state.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { describeOperation, shardWorkload } from '../checks/workload.ts';
+import { shardWorkload } from '../checks/workload.ts';
 import { type Change, type Config, type GroupId, NO_CONFIG, SHARDS } from '../contract.ts';
-import { formatConfig } from '../feedback/format.ts';
 
 /** How long the operators keep making changes in A7. */
 const CHURN_MS = 4000;
@@ -22,45 +24,6 @@ const groupsOf = (...ids: readonly GroupId[]): Config['groups'] =>
   Object.fromEntries(ids.map((id) => [id, replicasOf(id)]));
 const join = (...ids: readonly GroupId[]): Change => ({ kind: 'join', groups: groupsOf(...ids) });
 const leave = (...groups: readonly GroupId[]): Change => ({ kind: 'leave', groups });
-
-const isSameConfig = (a: Config, b: Config) =>
-  `${a.shards}` === `${b.shards}` &&
-  Object.keys(a.groups).sort().join() === Object.keys(b.groups).sort().join() &&
-  splitsKey(a) === splitsKey(b);
-
-const formatWithGroups = (config: Config) =>
-  `${formatConfig(config)} with the groups ${Object.keys(config.groups).sort().join(', ') || '(none)'}`;
-
-/**
- * Checks that every configuration that a client received is the one in the log with that number,
- * and that no later request returned an older one.
- */
-function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
-  const { controlResults, observed } = shardWorkload(cluster);
-  for (const { client, input, config, returnAt } of controlResults) {
-    const logged = observed.configs[config.num];
-    cluster.expect(logged !== undefined && isSameConfig(logged, config), {
-      kind: 'safety',
-      ruleId: 'config-differs',
-      rule: 'A configuration that exists never changes (contract, Config)',
-      evidence: `${client}: ${describeOperation(input)} gave ${formatWithGroups(config)} at ${formatSeconds(returnAt)}; the log made ${logged ? formatWithGroups(logged) : 'none with that number'}`,
-      lookAt: 'from which state is the answer taken, and is it committed?',
-    });
-  }
-  const inOrder = controlResults.filter(({ input }) => input.kind !== 'query' || input.num < 0);
-  for (const later of inOrder)
-    for (const earlier of inOrder) {
-      if (earlier.returnAt >= later.callAt || earlier.config.num <= later.config.num) continue;
-      cluster.fail({
-        kind: 'safety',
-        ruleId: 'config-stale',
-        rule: 'A client that asks for the latest configuration gets it (contract, Query)',
-        evidence: `${later.client}: ${describeOperation(later.input)} began at ${formatSeconds(later.callAt)} and gave config ${later.config.num}; ${earlier.client} had been told of config ${earlier.config.num} at ${formatSeconds(earlier.returnAt)}`,
-        lookAt:
-          'how does a controller know that it still leads, and that it has applied everything?',
-      });
-    }
-}
 
 /** Ends every scenario of this part: all configurations must survive a power failure. */
 function finish(cluster: Cluster<ShardedKvContract>): void {
@@ -119,6 +82,20 @@ const nonOwnerOf = (cluster: Cluster<ShardedKvContract>, shard: number): GroupId
   return Object.keys(groups).find((id) => id !== shards[shard]) as GroupId;
 };
 
+/** Checks that no change has made a configuration since that with the number `num`. */
+function expectStill(cluster: Cluster<ShardedKvContract>, num: number, what: string): void {
+  const latest = observedState(cluster).latestConfig;
+  cluster.expect(latest.num === num, {
+    kind: 'safety',
+    ruleId: 'not-once',
+    rule: 'Each change makes one configuration, however often it is asked for (contract, Numbered)',
+    evidence: `${what}; then the latest was ${formatWithGroups(latest)}, not config ${num}`,
+  });
+}
+
+/** The ways in which A8 brings a request back. */
+const COMEBACKS = ['behind the next', 'once it is possible', 'after a minute'] as const;
+
 /** The faults that are injected on the controllers. */
 const FAULTS = ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'] as const;
 
@@ -126,7 +103,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'A1',
     title: 'a single operator sees the results of its own changes',
-    points: 2,
+    points: 1,
     nodes: { k: 3, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'which changes make a configuration, and what is in it?',
@@ -134,13 +111,18 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
       const configs: Config[] = [NO_CONFIG];
-      const applyChange = (change: Change) => configs.push(workload.changeAndWait(c1, change));
+      const applyChange = (change: Change) => {
+        const after = workload.changeAndWait(c1, change);
+        expectMade(cluster, configs.at(-1) ?? NO_CONFIG, change, after);
+        configs.push(after);
+      };
       const expectImpossible = (change: Change) =>
         workload.changeAndWait(c1, change, { newConfigs: 0 });
       applyChange(join('p'));
       applyChange(join('q', 'r'));
       expectImpossible(join('p', 's'));
-      expectImpossible(leave('s'));
+      for (const change of [leave('s'), leave('q', 's'), leave(), join()]) expectImpossible(change);
+      for (const shard of [-1, SHARDS]) expectImpossible({ kind: 'move', shard, group: 'p' });
       expectImpossible({ kind: 'move', shard: 3, group: 's' });
       const owner = configs.at(-1)?.shards[3] as GroupId;
       expectImpossible({ kind: 'move', shard: 3, group: owner });
@@ -148,7 +130,9 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       expectImpossible(leave('p', 'q', 'r'));
       applyChange(leave('q'));
       applyChange(join('s'));
-      for (const [num, config] of [...configs.entries(), [-1, configs.at(-1)] as const]) {
+      applyChange({ kind: 'join', groups: { q: ['q4', 'q5', 'q6', 'q7', 'q8'] } });
+      const unknown = [-1, -2, configs.length, 1000].map((num) => [num, configs.at(-1)] as const);
+      for (const [num, config] of [...configs.entries(), ...unknown]) {
         const returned = workload.controlAndWait(c1, { kind: 'query', num });
         cluster.expect(returned.num === config?.num && isSameConfig(returned, config), {
           kind: 'safety',
@@ -158,13 +142,6 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
           lookAt: 'does a change make a new configuration, or change the old one?',
         });
       }
-      const moved = configs[3] as Config;
-      cluster.expect(moved.shards[3] !== owner && Object.hasOwn(moved.groups, 'r'), {
-        kind: 'safety',
-        ruleId: 'move-ignored',
-        rule: 'A move gives one shard to another group, and changes nothing else (contract, Change)',
-        evidence: `move shard 3 from ${owner} made ${formatConfig(moved)}`,
-      });
       finish(cluster);
     },
   },
@@ -201,6 +178,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
             : leave(...pickSome(members, Math.min(3, members.length - 1)));
         const after = workload.changeAndWait(c1, change);
         expectBalanced(cluster, config, change, after);
+        expectMade(cluster, config, change, after);
         config = after;
       }
       finish(cluster);
@@ -232,7 +210,13 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       }
       crashAll(cluster);
       restartAll(cluster);
-      workload.controlAndWait(c1, { kind: 'query', num: -1 });
+      cluster.partition(...cluster.nodes.map((node) => [node]));
+      cluster.mend(c1, cluster.nodes);
+      cluster.mend(cluster.nodes, c1);
+      workload.invoke(c1, { kind: 'query', num: -1 });
+      expectNoFlood(cluster, [c1], 'no controller could be elected');
+      cluster.heal();
+      workload.settle();
       cluster.run(300);
       finish(cluster);
     },
@@ -282,15 +266,17 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       const oldLeader = workload.leader(CONTROLLERS);
       workload.changeAndWait(c1, join('p'));
       const others = without(cluster.nodes, oldLeader);
+      // The others will make config 3, of which the old leader knows nothing.
+      const query = { kind: 'query', num: caseOf(cluster, [-1, 3]) } as const;
       cluster.partition([oldLeader, c1], [...others, c2]);
-      workload.invoke(c1, { kind: 'query', num: -1 });
+      workload.invoke(c1, query);
       cluster.runUntil(() => !workload.isBusy(c1), 30);
       cluster.runUntil(
         () => observedState(cluster).leaderOf(CONTROLLERS, others) !== undefined,
         3000,
       );
       for (const id of ['q', 'r', 's']) workload.controlAndWait(c2, join(id));
-      if (!workload.isBusy(c1)) workload.invoke(c1, { kind: 'query', num: -1 });
+      if (!workload.isBusy(c1)) workload.invoke(c1, query);
       cluster.run(600);
       cluster.heal();
       workload.settle();
@@ -365,6 +351,44 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       workload.settle();
       workload.controlAndWait(c1, { kind: 'query', num: -1 });
       expectEachOnce(cluster);
+      finish(cluster);
+    },
+  },
+  {
+    id: 'A8',
+    title: 'an old request makes no configuration, whenever it comes back',
+    points: 1,
+    nodes: { k: 3, c: 20 },
+    seeds: seedsFor(COMEBACKS),
+    lookAt: 'what does apply remember of each operator, for how long, and what does it compare?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = shardWorkload(cluster);
+      const latestNum = () => workload.observed.latestConfig.num;
+      workload.changeAndWait(c1, join('p'));
+      const comeback = caseOf(cluster, COMEBACKS);
+      if (comeback === 'behind the next') {
+        for (const id of ['q', 'r', 's']) {
+          const num = latestNum() + 2;
+          const changes = { first: join(id), second: leave(id) };
+          repeatBehindNext(cluster, { group: CONTROLLERS, client: c1, ...changes });
+          expectStill(cluster, num, `${c1} let ${id} join and leave, and its join came again`);
+        }
+        const second = { kind: 'query', num: -1 } as const;
+        repeatBehindNext(cluster, { group: CONTROLLERS, client: c1, first: join('q'), second });
+      } else if (comeback === 'once it is possible') {
+        delayNextRequest(cluster, c1, 3000);
+        workload.changeAndWait(c1, leave('q'), { newConfigs: 0 });
+        const { num } = workload.changeAndWait(c2, join('q'));
+        cluster.run(3000);
+        expectStill(cluster, num, `${c1} was told that q cannot leave, and its request came again`);
+      } else {
+        hearAfterAMinute(cluster, { client: c1, operation: join('q') }, () => {
+          for (const client of without(cluster.clients, c1))
+            for (const change of [join('r'), leave('r')]) workload.changeAndWait(client, change);
+        });
+        expectEachOnce(cluster);
+      }
       finish(cluster);
     },
   },

@@ -4,6 +4,9 @@ import { type Cluster, planned, type Scenario } from 'faultlab';
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
+import { without } from '../../kit/nodes.ts';
+import { expectNoFlood } from '../checks/costs.ts';
+import { hearAfterAMinute, LATE_MS, repeatBehindNext } from '../checks/late-requests.ts';
 import { expectLatency, measureLatency } from '../checks/latency.ts';
 import {
   actions,
@@ -14,8 +17,8 @@ import {
   isSuccessReply,
   randomPlan,
 } from '../checks/nemesis.ts';
-import { CONTROLLERS, groupOf, observedState } from '../checks/observed-state.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { CONTROLLERS, groupOf, nodesOf, observedState } from '../checks/observed-state.ts';
+import { LONG_RUN, RANDOM, RANDOM_COSTLY, SCRIPTED, VERY_LONG_RUN } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import {
   ALL_SHARDS,
@@ -24,7 +27,7 @@ import {
   keyIn,
   shardWorkload,
 } from '../checks/workload.ts';
-import { MAX_OFFSET_MS, type Result, SHARDS, type Shard, shardOf } from '../contract.ts';
+import { type Result, SHARDS, type Shard, shardOf } from '../contract.ts';
 
 /** How long the grader waits to confirm that a leader without a majority does not answer. */
 const ISOLATION_MS = 500;
@@ -47,9 +50,6 @@ function expectResult(
     'does an operation go to the group that owns the shard of its key, and to its key only?';
   expectSequentialResult(cluster, describeOperation(input), { actual, expected }, lookAt);
 }
-
-/** A request that is delayed longer than this may be refused as clock skew. */
-const LATE_MS = MAX_OFFSET_MS - 10;
 
 /** Delays duplicates until their client has moved on and they would have a different result. */
 function sendLateCopies(cluster: Cluster<ShardedKvContract>, key: string): void {
@@ -109,19 +109,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       workload.awaitLeaders();
       workload.append(c2, keyIn(cluster, 0));
       workload.invoke(c3, { kind: 'get', key: keyIn(cluster, 7) });
-      let asked = 0;
-      cluster.filter((message) => {
-        if (message.kind === 'request' && isClient(message.from)) asked++;
-        return undefined;
-      });
-      cluster.run(1000);
-      cluster.expect(asked / 2 <= 80, {
-        kind: 'contract',
-        ruleId: 'flood',
-        rule: 'A client sends at most 80 requests a second (handout, The contract)',
-        evidence: `while all shards were nobody's, ${c2} and ${c3} sent ${asked} requests in a second`,
-        lookAt: 'how long does a client wait before it asks the same question again?',
-      });
+      expectNoFlood(cluster, [c2, c3], "all shards were nobody's");
       cluster.expect(workload.isBusy(c2) && workload.isBusy(c3), {
         kind: 'safety',
         ruleId: 'nobody-answered',
@@ -133,6 +121,14 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q');
       cluster.run(600);
       cluster.filter(undefined);
+      workload.settle();
+      const replicas = ['p', 'q'].flatMap((group) => nodesOf(cluster, group));
+      for (const node of replicas) cluster.cut(node, without(replicas, node));
+      crashAll(cluster, replicas);
+      restartAll(cluster, replicas);
+      workload.append(c2, keyIn(cluster, 0));
+      expectNoFlood(cluster, [c2], 'no group could elect a leader');
+      cluster.heal();
       workload.finish();
     },
   },
@@ -141,7 +137,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'with many clients and two groups each key has one history',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_COSTLY,
     lookAt: 'who executes a request: every replica, when its entry is applied?',
     run(cluster) {
       const workload = shardWorkload(cluster);
@@ -153,7 +149,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'B4',
     title: 'an operation happens once, though its reply is lost or a copy of it is late',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'how does a shard know that it has done this request before?',
@@ -273,6 +269,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.fill();
+      workload.writeOddTexts(c1);
       cluster.filter((message) =>
         message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
       );
@@ -293,7 +290,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'B8',
     title: 'through crashes, partitions and loss each key has one history',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
     seeds: RANDOM,
     lookAt:
@@ -309,6 +306,55 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       healAllFaults(cluster);
       shardWorkload(cluster).finish();
+    },
+  },
+  {
+    id: 'B9',
+    title: 'a new leader that has applied nothing yet repeats no old request, and misses no write',
+    points: 1,
+    nodes: { k: 3, p: 3, c: 2 },
+    seeds: LONG_RUN,
+    lookAt:
+      'what does a leader decide when a request arrives, and what only once it has applied its log?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = shardWorkload(cluster);
+      const key = keyIn(cluster, 0);
+      workload.join('p');
+      for (const client of [c2, c1]) workload.fill([0], client);
+      const get = { kind: 'get', key } as const;
+      const write = (kind: 'put' | 'append') => ({ kind, key, value: workload.newValue() });
+      for (const [first, second, secondClient] of [
+        [write('append'), write('append'), c1],
+        [write('put'), write('append'), c1],
+        [write('append'), get, c2],
+      ] as const) {
+        repeatBehindNext(cluster, { group: 'p', client: c1, first, second, secondClient });
+        workload.callAndWait(c1, get);
+      }
+      workload.finish();
+    },
+  },
+  {
+    id: 'B10',
+    title: 'a client that was cut off for a minute gets its first answer, and gets it soon',
+    points: 1,
+    nodes: { k: 3, p: 3, c: 20 },
+    seeds: VERY_LONG_RUN,
+    lookAt: 'when does a shard forget a client, and how long does a client wait between attempts?',
+    run(cluster) {
+      const { c2 } = cluster.ids;
+      const workload = shardWorkload(cluster);
+      const key = keyIn(cluster, 0);
+      workload.join('p');
+      workload.callAndWait(c2, { kind: 'get', key });
+      const operation = { kind: 'cas', key, from: '', to: workload.newValue() } as const;
+      // A shard that forgets idle clients may do so only as it applies entries, or at a snapshot.
+      hearAfterAMinute(cluster, { client: c2, operation }, () => {
+        for (let round = 0; round < 3; round++)
+          for (const client of without(cluster.clients, c2)) workload.appendAndWait(client, key);
+      });
+      workload.finish();
     },
   },
 ];

@@ -3,6 +3,7 @@
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { expectNoFlood } from '../checks/costs.ts';
 import {
   actions,
   healAllFaults,
@@ -11,10 +12,17 @@ import {
   randomPlan,
 } from '../checks/nemesis.ts';
 import { groupOf, nodesOf, observedState, ownedBy } from '../checks/observed-state.ts';
-import { RACE_LARGEST, RACE_MEDIUM, RANDOM_MANY, SCRIPTED } from '../checks/seeds.ts';
+import {
+  RACE_LARGEST,
+  RACE_MEDIUM,
+  RANDOM_COSTLY,
+  RANDOM_MANY,
+  SCRIPTED,
+} from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { ALL_SHARDS, keyIn, SETTLE_WITHIN_MS, shardWorkload } from '../checks/workload.ts';
 import { type GroupId, type Shard, SNAPSHOT_EVERY } from '../contract.ts';
+import { interruptedMoves } from './c-interrupted-moves.ts';
 
 /** Joins `p` and `q`, and writes a key in every shard. */
 function joinAndFill(cluster: Cluster<ShardedKvContract>): void {
@@ -82,19 +90,23 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'C2',
     title: 'a group that leaves can be switched off when it has given everything away',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 2 },
     seeds: SCRIPTED,
     lookAt: 'what does a group that is no longer in any configuration still have to do?',
     run(cluster) {
+      const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p', 'q', 'r');
-      workload.fill();
+      // This client is not the operator, so only the silence of a group tells it of a change.
+      workload.fill(ALL_SHARDS, c2);
+      workload.writeOddTexts(c2);
       for (const leaving of ['q', 'p']) {
+        const given = ownedBy(cluster, leaving);
         workload.leave(leaving);
         workload.expectSettled();
         crashAll(cluster, nodesOf(cluster, leaving));
-        workload.fill();
+        workload.fill([...given, ...ALL_SHARDS], c2);
       }
       cluster.run(500);
       restartAll(cluster);
@@ -222,7 +234,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'C7',
     title: 'no power failure in the middle of a move loses the shard',
-    points: 3,
+    points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
     seeds: RANDOM_MANY,
     lookAt: 'when may the old owner throw away what it has given, and who tells it so?',
@@ -342,7 +354,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       workload.move(shard, 'q');
       runUntilConfig(cluster, 'q');
       workload.invoke(c2, { kind: 'get', key: keyIn(cluster, shard) });
-      cluster.run(800);
+      expectNoFlood(cluster, [c2], `shard ${shard} was on its way`);
       cluster.expect(workload.isBusy(c2), {
         kind: 'safety',
         ruleId: 'served-without',
@@ -404,9 +416,9 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'C12',
     title: 'through crashes, partitions, loss and many moves each key has one history',
-    points: 3,
+    points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 5 },
-    seeds: RANDOM_MANY,
+    seeds: RANDOM_COSTLY,
     lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
     ...planned(
       actions,
@@ -422,6 +434,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       shardWorkload(cluster).finish();
     },
   },
+  ...interruptedMoves,
 ];
 
 const hasNewLeader = (

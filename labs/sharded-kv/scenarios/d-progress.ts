@@ -1,13 +1,17 @@
 /** Part D: a move does not delay other shards, and moved shards are garbage-collected. */
 
 import type { Cluster, NodeId, Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { expectQuiet } from '../checks/costs.ts';
+import { MOVING } from '../checks/envelope.ts';
 import { DELETED_WITHIN_MS, expectDeleted } from '../checks/garbage.ts';
 import { expectLatency, type LatencyProbe, measureLatency } from '../checks/latency.ts';
-import { isMigration, isWithinGroup } from '../checks/nemesis.ts';
+import { isMigration } from '../checks/nemesis.ts';
 import { groupOf, observedState, ownedBy } from '../checks/observed-state.ts';
-import { LONG_RUN, MEASUREMENT, RACE_MEDIUM, SCRIPTED } from '../checks/seeds.ts';
+import { LONG_RUN, MEASUREMENT, RACE_MEDIUM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { shardSwarm } from '../checks/swarm.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import {
   ALL_SHARDS,
@@ -20,6 +24,14 @@ import { type Shard, SNAPSHOT_EVERY } from '../contract.ts';
 
 /** Enough for 50 entries, a snapshot of ten small keys and Raft's own state, with a margin. */
 const DISK_BYTES_MAX = 60_000;
+
+/** In D2, one of two groups that give is down, or one of two that receive. */
+const JOINS = [
+  { members: ['p', 'q'], joining: ['r'], crashedGroup: 'p' },
+  { members: ['p', 'q'], joining: ['r'], crashedGroup: 'q' },
+  { members: ['p'], joining: ['q', 'r'], crashedGroup: 'q' },
+  { members: ['p'], joining: ['q', 'r'], crashedGroup: 'r' },
+];
 
 /** Checks that shards unaffected by a fault or a move are served about as fast as before. */
 function expectServed(
@@ -44,7 +56,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'D1',
     title: 'while one shard cannot arrive, all others are served',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
     seeds: SCRIPTED,
     lookAt: 'what does a group wait for before it serves the shards that stay with it?',
@@ -67,28 +79,29 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard that has arrived is served, though another one has not',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: SCRIPTED,
+    seeds: seedsFor(JOINS),
     lookAt: 'does a group wait for a shard, or for a configuration?',
     run(cluster) {
       const workload = shardWorkload(cluster);
-      workload.join('p', 'q');
+      const { members, joining, crashedGroup } = caseOf(cluster, JOINS);
+      workload.join(...members);
       workload.fill();
       const before = observedState(cluster).latestConfig;
       const baselineMs = measureLatency(cluster, probeOf(cluster, ALL_SHARDS));
-      const crashedGroup = cluster.draw.pick(['p', 'q']);
       crashAll(cluster, observedState(cluster).nodesOf(crashedGroup));
-      workload.join('r');
-      const arriving = ownedBy(cluster, 'r').filter(
+      workload.join(...joining);
+      const receiver = crashedGroup === 'r' ? 'q' : 'r';
+      const arriving = ownedBy(cluster, receiver).filter(
         (shard) => before.shards[shard] !== crashedGroup,
       );
       const serves = (shard: Shard) =>
-        observedState(cluster).groups.get('r')?.serving.includes(shard);
+        observedState(cluster).groups.get(receiver)?.serving.includes(shard);
       cluster.runUntil(() => arriving.every(serves), SETTLE_WITHIN_MS);
       expectServed(
         cluster,
         arriving,
         baselineMs,
-        `r gets shards of p and q; ${crashedGroup} is down`,
+        `${joining.join(' and ')} got shards of ${members.join(' and ')}; ${crashedGroup} is down`,
       );
       restartAll(cluster);
       workload.finish();
@@ -264,15 +277,6 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         value: 'v'.repeat(valueBytes),
       });
       cluster.run(1000);
-      const sent = { messages: 0, betweenGroups: 0, bytes: 0 };
-      cluster.filter((message) => {
-        if (isWithinGroup(message)) return undefined;
-        sent.messages++;
-        if (!isMigration(message)) return undefined;
-        sent.betweenGroups++;
-        sent.bytes += message.sizeBytes;
-        return undefined;
-      });
       // High latency between the groups makes a short timeout fetch the shard twice.
       const setLatency = (profile: { minMs: number; typicalMs: number }) => {
         for (const p of observedState(cluster).nodesOf('p'))
@@ -281,38 +285,35 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
             cluster.network(profile, { from: q, to: p });
           }
       };
-      expectQuiet(cluster, sent);
+      expectQuiet(cluster, 3);
       setLatency({ minMs: 50, typicalMs: 60 });
-      sent.bytes = 0;
+      let sentBytes = 0;
+      cluster.filter((message) => {
+        if (isMigration(message)) sentBytes += message.sizeBytes;
+        return undefined;
+      });
       workload.move(shard, 'q');
       workload.expectSettled();
       cluster.run(800);
-      cluster.expect(sent.bytes <= 2.5 * valueBytes, {
+      cluster.expect(sentBytes <= 2.5 * valueBytes, {
         kind: 'contract',
         ruleId: 'sent-again',
         rule: 'A shard crosses from group to group once, if no message is lost (handout, The contract)',
-        evidence: `a shard of ${valueBytes} bytes moved, and ${sent.bytes} bytes went between p and q`,
+        evidence: `a shard of ${valueBytes} bytes moved, and ${sentBytes} bytes went between p and q`,
         lookAt: 'is a shard asked for again while the first answer is under way?',
       });
       setLatency({ minMs: 1, typicalMs: 3 });
-      expectQuiet(cluster, sent);
+      expectQuiet(cluster, 3);
       workload.finish();
     },
   },
+  {
+    id: 'D8',
+    title:
+      'after any mix of faults and moves, nothing is left behind and the cluster comes to rest',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'which step of which move is missing, and whose task is it when its leader is gone?',
+    ...shardSwarm({ kinds: MOVING, mustBeTidy: true }),
+  },
 ];
-
-function expectQuiet(
-  cluster: Cluster<ShardedKvContract>,
-  sent: { messages: number; betweenGroups: number },
-): void {
-  sent.messages = 0;
-  sent.betweenGroups = 0;
-  cluster.run(3000);
-  const [all, between] = [sent.messages / 3, sent.betweenGroups / 3];
-  cluster.expect(all <= 200 && between <= 10, {
-    kind: 'contract',
-    ruleId: 'not-quiet',
-    rule: 'When nothing moves and nobody asks, at most 200 messages a second leave a group, a client or the controllers, at most 10 of them between groups (handout, The contract)',
-    evidence: `in 3 s of rest there were ${all.toFixed(0)} a second, ${between.toFixed(0)} of them between groups`,
-  });
-}

@@ -1,10 +1,11 @@
 /** Part E: versions with hybrid logical timestamps, and snapshot reads across shards. */
 
 import { type Cluster, clientsOf, type NodeId, planned, type Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { actions, backgroundFaults, healAllFaults } from '../checks/nemesis.ts';
+import { actions, backgroundFaults, healAllFaults, isClient } from '../checks/nemesis.ts';
 import { observedState, ownedBy } from '../checks/observed-state.ts';
-import { RACE_LARGEST, RANDOM, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
+import { RANDOM, RANDOM_COSTLY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
 import {
   finishTimestamps,
   offsetGroupClocks,
@@ -14,7 +15,7 @@ import {
 } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { fourKeys, keyIn, shardWorkload } from '../checks/workload.ts';
+import { fourKeys, type KeyOperation, keyIn, shardWorkload } from '../checks/workload.ts';
 import {
   HISTORY_MS,
   MAX_OFFSET_MS,
@@ -23,8 +24,21 @@ import {
   shardOf,
   type Timestamp,
 } from '../contract.ts';
+import { timestampLimits } from './e-limits.ts';
 
 const DURATION_MS = 3500;
+/** The longest that a message takes which the network does not hold up. */
+const SLOWEST_MESSAGE_MS = 70;
+
+/** Whose clock is wrong in E6, and by how many times the bound. Four is the least that must be noticed. */
+const WRONG_CLOCKS = [
+  { of: 'p', bounds: 4 },
+  { of: 'client', bounds: -4 },
+  { of: 'q', bounds: -4 },
+  { of: 'client', bounds: 4 },
+  { of: 'q', bounds: 40 },
+  { of: 'client', bounds: -40 },
+] as const;
 
 /** Returns keys in two of the shards that each group currently owns. */
 function keysByGroup(cluster: Cluster<ShardedKvContract>): { ofP: string[]; ofQ: string[] } {
@@ -89,9 +103,12 @@ function readAtFutureTimestamp(cluster: Cluster<ShardedKvContract>, keys: readon
   const store = timestampWorkload(cluster);
   const offsetMs = cluster.draw.int(6, 40) * MAX_OFFSET_MS;
   cluster.jumpClock(c1, offsetMs);
+  // The first attempt is lost, as a client may give up at the first refusal.
+  cluster.isolate(c1);
   store.snapshot(c1, keys);
   cluster.run(cluster.draw.int(5, 60));
   cluster.jumpClock(c1, -offsetMs);
+  cluster.heal();
   store.wait(c1);
   for (const key of keys) store.writeAndWait(c2, key);
 }
@@ -146,6 +163,10 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         store.wait(c2);
         store.writeAndWait(c2, inQ);
       }
+      cluster.note(`requests of clients take ${SLOWEST_MESSAGE_MS} ms`);
+      cluster.filter(({ from }) => (isClient(from) ? SLOWEST_MESSAGE_MS : undefined));
+      for (const key of [inP, inQ]) store.writeAndWait(c1, key);
+      cluster.filter(undefined);
       finishTimestamps(cluster, [...ofP, ...ofQ]);
     },
   },
@@ -153,7 +174,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     id: 'E3',
     title:
       'a snapshot shows what was acknowledged before it, however wrong clocks are within the bound',
-    points: 3,
+    points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
     seeds: RANDOM,
     lookAt: 'how far may the clock of the writer be ahead of that of the reader?',
@@ -252,7 +273,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'a node whose clock is out of bounds is refused',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RACE_LARGEST,
+    seeds: seedsFor(WRONG_CLOCKS),
     lookAt: 'who could notice that a clock is wrong, before anything is written by it?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -264,8 +285,9 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       store.snapshot(c2, keys);
       store.wait(c2);
       store.mayRefuse = true;
-      const skewedNode = cluster.draw.pick([workload.leader('p'), workload.leader('q'), c1]);
-      const offsetMs = cluster.draw.pick([-1, 1]) * cluster.draw.int(4, 40) * MAX_OFFSET_MS;
+      const { of, bounds } = caseOf(cluster, WRONG_CLOCKS);
+      const skewedNode = of === 'client' ? c1 : workload.leader(of);
+      const offsetMs = bounds * MAX_OFFSET_MS;
       cluster.jumpClock(skewedNode, offsetMs);
       for (let round = 0; round < 4; round++)
         for (const client of [c1, c2, c3]) {
@@ -279,7 +301,22 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         rule: 'Clocks further apart than MAX_OFFSET_MS are noticed and refused (handout, Part E)',
         evidence: `the clock of ${skewedNode} was wrong by ${offsetMs} ms, and none of 12 operations was refused`,
       });
+      // A plain write has no way to reject, so it waits. It must not bring a wrong time into its shard.
+      const plainKeys = keysByGroup(cluster);
+      const [inP = '', inQ = ''] = [plainKeys.ofP[0], plainKeys.ofQ[0]];
+      const [key, value] = [`${of === 'q' ? inQ : inP}2`, workload.newValue()];
+      workload.invoke(
+        c1,
+        caseOf<KeyOperation>(cluster, [
+          { kind: 'append', key, value },
+          { kind: 'put', key, value },
+          { kind: 'cas', key, from: '', to: value },
+        ]),
+      );
+      cluster.run(500);
       cluster.jumpClock(skewedNode, -offsetMs);
+      workload.settle();
+      for (const timedKey of [inP, inQ]) store.writeAndWait(c2, timedKey);
       readAtFutureTimestamp(cluster, keys);
       cluster.run(500);
       store.mayRefuse = false;
@@ -290,9 +327,9 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'E7',
     title: 'with skew, crashes, loss and moves, every snapshot is consistent',
-    points: 3,
+    points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_COSTLY,
     lookAt: 'which shard is the missing version in, and who owned and led it then?',
     ...planned(
       {
@@ -319,4 +356,5 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       finishTimestamps(cluster);
     },
   },
+  ...timestampLimits,
 ];

@@ -18,7 +18,13 @@ import {
 } from '../checks/nemesis.ts';
 import { groupOf, observedState } from '../checks/observed-state.ts';
 import { decideTwice } from '../checks/second-decision.ts';
-import { LONG_RUN, RACE_LARGEST, RANDOM_MANY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
+import {
+  LONG_RUN,
+  RACE_LARGEST,
+  RANDOM_COSTLY,
+  RANDOM_MANY,
+  SCRIPTED_TIMESTAMPS,
+} from '../checks/seeds.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import { finishTransactions } from '../checks/transaction-checks.ts';
 import {
@@ -35,6 +41,7 @@ import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { fourKeys, shardWorkload } from '../checks/workload.ts';
 import { type GroupId, type Step, shardOf } from '../contract.ts';
+import { interruptedTransactions } from './f-interrupted-transactions.ts';
 
 const DURATION_MS = 2200;
 
@@ -87,7 +94,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'F2',
     title: 'when each of two transactions reads what the other writes, one comes first',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
     seeds: SCRIPTED_TIMESTAMPS,
     lookAt: 'which of the things that a transaction has read may have changed before it commits?',
@@ -115,9 +122,9 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'F3',
     title: 'many clients do transactions on few keys, and one order explains them all',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_MANY,
+    seeds: RANDOM_COSTLY,
     lookAt: 'which locks does a transaction hold, from when to when?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
@@ -131,7 +138,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'F4',
     title: 'a snapshot shows a transaction as a whole, or not at all',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
     seeds: RANDOM_MANY,
     lookAt: 'what does a read at a time do with a key that an undecided transaction may write?',
@@ -298,9 +305,9 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'F9',
     title: 'with crashes, loss and moves one order still explains all transactions',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_MANY,
+    seeds: RANDOM_COSTLY,
     lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
     ...planned(
       {
@@ -346,4 +353,5 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       finishTransactions(cluster);
     },
   },
+  ...interruptedTransactions,
 ];

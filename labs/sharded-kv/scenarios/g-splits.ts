@@ -14,7 +14,7 @@ import {
   isSuccessReply,
 } from '../checks/nemesis.ts';
 import { nodesOf, observedState, ownedBy, splitsKey } from '../checks/observed-state.ts';
-import { MEASUREMENT, RACE_LARGE, RACE_SMALL, RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { MEASUREMENT, RACE_LARGE, RACE_SMALL, RANDOM_COSTLY, SCRIPTED } from '../checks/seeds.ts';
 import { finishTimestamps, setGroupPClocksAhead } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import { finishTransactions } from '../checks/transaction-checks.ts';
@@ -31,6 +31,7 @@ import {
   shardOf,
 } from '../contract.ts';
 import { formatConfig } from '../feedback/format.ts';
+import { interruptedSplits } from './g-interrupted-splits.ts';
 
 const DURATION_MS = 2600;
 
@@ -127,7 +128,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'G1',
     title: 'a shard is split while it is used, and nothing in it is lost',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
     seeds: SCRIPTED,
     lookAt: 'which shard is a key in, for the client, for the group, and at which entry?',
@@ -234,7 +235,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'G3',
     title: 'a split is done once, whichever node crashes during it or long after it',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
     seeds: RACE_LARGE,
     lookAt: 'at which entry is the shard split, on each replica, and what of it is in a snapshot?',
@@ -245,7 +246,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const [first, lower, upper, last] = hot;
       const { draw } = cluster;
       workload.join('p', 'q');
-      ensureOwner(cluster, first, 'p');
+      workload.ensureOwner(first, 'p');
       fill(cluster, hot);
       for (const at of draw.shuffle([
         hotKey(cluster, '2'),
@@ -363,7 +364,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const hot = hotKeys(cluster);
       const [first, , , last] = hot;
       workload.join('p', 'q');
-      ensureOwner(cluster, first, 'p');
+      workload.ensureOwner(first, 'p');
       const other = keyIn(cluster, ownedBy(cluster, 'p').find((shard) => shard !== 0) as Shard);
       fill(cluster, [...hot, other]);
       const meter = new LoadMeter(cluster);
@@ -394,9 +395,9 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     id: 'G7',
     title:
       'with crashes, loss, moves and splits each key has one history, and transactions an order',
-    points: 2,
+    points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_COSTLY,
     lookAt: 'in which shard was the key in each configuration, and which log had it then?',
     ...planned(splitActions, (draw, ids) => {
       const steps: StepOf<typeof splitActions>[] = backgroundFaults([draw, ids], DURATION_MS, {
@@ -417,6 +418,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       shardWorkload(cluster).finish();
     },
   },
+  ...interruptedSplits,
 ];
 
 /** The key that a plan calls `d5`: the letter selects the shard, and the rest is a suffix. */
@@ -453,8 +455,8 @@ function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: 
   const { c3 } = cluster.ids;
   const { lower, upper, remoteKey, when } = splitCase;
   const txns = transactionWorkload(cluster);
-  ensureOwner(cluster, lower, 'p');
-  ensureOwner(cluster, remoteKey, 'q');
+  shardWorkload(cluster).ensureOwner(lower, 'p');
+  shardWorkload(cluster).ensureOwner(remoteKey, 'q');
   shardWorkload(cluster).expectSettled();
   cluster.run(800); // lets all earlier work finish
   if (when === 'unheard') splitBeforeGroupLearns(cluster, splitCase);
@@ -513,15 +515,8 @@ function splitBeforeGroupLearns(
     (shard) => shard !== currentShard(cluster, remoteKey),
   );
   const moved = keyIn(cluster, others[0] as Shard);
-  ensureOwner(cluster, moved, 'r');
+  workload.ensureOwner(moved, 'r');
   cluster.run(500);
   workload.callAndWait(c1, { kind: 'get', key: moved });
   transactionWorkload(cluster).transact(c1, appends(cluster, remoteKey, lower, upper));
-}
-
-/** Gives the shard of a key to a group, unless it has it already. */
-function ensureOwner(cluster: Cluster<ShardedKvContract>, key: string, group: GroupId): void {
-  const shard = currentShard(cluster, key);
-  if (observedState(cluster).latestConfig.shards[shard] !== group)
-    shardWorkload(cluster).move(shard, group);
 }

@@ -1,10 +1,12 @@
 /**
- * The hunt of `lab hunt sharded-kv`: shards move constantly, with a few kinds of faults in each
- * run.
+ * The hunts of `lab hunt sharded-kv`: shards move constantly, with a few kinds of faults in each
+ * run. There is a swarm for each stage of the work.
  */
 
 import { type Hunt, planned } from 'faultlab';
+import { envelope, MOVING, TIMED, TRANSACTING } from '../checks/envelope.ts';
 import { actions, healAllFaults, randomPlan, type ShardFault } from '../checks/nemesis.ts';
+import { shardSwarm } from '../checks/swarm.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { shardWorkload } from '../checks/workload.ts';
 
@@ -37,5 +39,26 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
       healAllFaults(cluster);
       shardWorkload(cluster).finish();
     },
+  },
+  {
+    id: 'H2',
+    title: 'moves under any mix of short faults',
+    needs: ['A', 'B', 'C'],
+    lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
+    ...shardSwarm({ kinds: MOVING }),
+  },
+  {
+    id: 'H3',
+    title: 'snapshots and transactions under any mix of short faults',
+    needs: ['A', 'B', 'C', 'E', 'F'],
+    lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
+    ...shardSwarm({ kinds: [...TIMED, ...TRANSACTING] }),
+  },
+  {
+    id: 'H4',
+    title: 'all operations under any mix of faults, up to the limits of the contract',
+    needs: ['A', 'B', 'C', 'D', 'E', 'F', 'G'],
+    lookAt: 'in which shard was the key in each configuration, and which log had it then?',
+    ...shardSwarm({ kinds: envelope.inputs.kinds, mustBeTidy: true, envelope }),
   },
 ];

@@ -1,0 +1,54 @@
+/** Meters the messages of clients that wait, and of a cluster at rest. */
+import type { Cluster, NodeId } from 'faultlab';
+import { isMigration, isWithinGroup } from './nemesis.ts';
+import type { ShardedKvContract } from './types.ts';
+
+export const REQUESTS_PER_SECOND_MAX = 80;
+export const AT_REST_PER_SECOND_MAX = { all: 200, betweenGroups: 10 };
+
+/** Checks for a second that these clients, which wait, do not flood. It takes over the filter. */
+export function expectNoFlood(
+  cluster: Cluster<ShardedKvContract>,
+  clients: readonly NodeId[],
+  situation: string,
+): void {
+  const senders: NodeId[] = [];
+  cluster.filter(({ kind, from }) => {
+    if (kind === 'request' && clients.includes(from)) senders.push(from);
+    return undefined;
+  });
+  cluster.run(1000);
+  cluster.filter(undefined);
+  for (const client of clients) {
+    const count = senders.filter((sender) => sender === client).length;
+    cluster.expect(count <= REQUESTS_PER_SECOND_MAX, {
+      kind: 'contract',
+      ruleId: 'flood',
+      rule: `A client sends at most ${REQUESTS_PER_SECOND_MAX} requests a second (handout, The contract)`,
+      evidence: `while ${situation}, ${client} sent ${count} requests in a second`,
+      lookAt: 'how long does a client wait before it asks the same question again?',
+    });
+  }
+}
+
+/** Checks for `seconds` that a cluster at rest sends little. It takes over the filter. */
+export function expectQuiet(cluster: Cluster<ShardedKvContract>, seconds: number): void {
+  const sent = { all: 0, betweenGroups: 0 };
+  cluster.filter((message) => {
+    if (!isWithinGroup(message)) sent.all++;
+    if (isMigration(message)) sent.betweenGroups++;
+    return undefined;
+  });
+  cluster.run(1000 * seconds);
+  cluster.filter(undefined);
+  const [all, between] = [sent.all / seconds, sent.betweenGroups / seconds];
+  const allowed = AT_REST_PER_SECOND_MAX;
+  cluster.expect(all <= allowed.all && between <= allowed.betweenGroups, {
+    kind: 'contract',
+    ruleId: 'not-quiet',
+    rule: `When nothing moves and nobody asks, at most ${allowed.all} messages a second leave a group, a client or the controllers, at most ${allowed.betweenGroups} of them between groups (handout, The contract)`,
+    evidence: `in ${seconds} s of rest there were ${all.toFixed(0)} a second, ${between.toFixed(0)} of them between groups`,
+    lookAt:
+      'which messages are sent although nothing has changed, and what should have ended them?',
+  });
+}

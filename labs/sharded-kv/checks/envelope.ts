@@ -1,0 +1,89 @@
+/** Everything that the grader does to a sharded store: its clusters, faults and operations. */
+import type { Envelope } from 'faultlab';
+
+/** What a client does next, or a jump of clocks within their bound. */
+export type SwarmKind =
+  | 'get'
+  | 'put'
+  | 'append'
+  | 'cas'
+  | 'move'
+  | 'join or leave'
+  | 'split'
+  | 'putAt'
+  | 'snapshot'
+  | 'snapshotAt'
+  | 'transact'
+  | 'get beside transactions'
+  | 'append beside transactions'
+  | 'snapshot beside transactions'
+  | 'jump';
+
+export type ShardInput = {
+  /** The kinds of a series of operations, which one client performs back to back. */
+  readonly kinds: readonly SwarmKind[];
+  /** The length of the series. */
+  readonly count: number;
+  /** How many keys it uses. */
+  readonly keyCount: number;
+};
+
+type Mixes = readonly ShardInput['kinds'][];
+
+/** Each mix has changes of its own, as a run that draws only some mixes should still move shards. */
+export const MOVING: Mixes = [
+  ['append', 'append', 'get', 'move'],
+  ['get', 'put', 'append', 'cas', 'cas', 'move', 'join or leave'],
+  ['get', 'append'],
+  ['move', 'join or leave'],
+];
+export const TIMED: Mixes = [
+  ['putAt', 'putAt', 'snapshot', 'snapshotAt', 'jump', 'move'],
+  ['putAt', 'snapshot', 'jump'],
+  ['putAt', 'putAt', 'snapshotAt', 'move', 'join or leave'],
+];
+export const TRANSACTING: Mixes = [
+  ['transact', 'transact', 'transact', 'jump', 'move'],
+  ['transact', 'get beside transactions', 'append beside transactions', 'jump'],
+  ['transact', 'transact', 'snapshot beside transactions', 'join or leave'],
+];
+export const SPLITTING: Mixes = [
+  ['append', 'cas', 'get', 'split', 'move'],
+  ['putAt', 'putAt', 'snapshot', 'snapshotAt', 'jump', 'split', 'move'],
+  ['transact', 'transact', 'append beside transactions', 'split', 'move'],
+  ['transact', 'snapshot beside transactions', 'split', 'join or leave'],
+];
+
+export const envelope = {
+  sizes: [
+    { k: 3, p: 3, q: 3, c: 5 },
+    { k: 3, p: 3, q: 3, r: 3, c: 5 },
+    { k: 3, p: 3, q: 3, c: 5 },
+    { k: 5, p: 5, q: 3, c: 4 },
+  ],
+  roles: { k: 'controller', p: 'p replica', q: 'q replica', r: 'r replica' },
+  faults: {
+    crash: {},
+    powerFailure: {},
+    pause: {},
+    partition: {},
+    oneWayCut: {},
+    loss: {},
+    duplication: { maxMs: 10_000 },
+    delay: { maxMs: 10_000 },
+    slowDisk: { maxMs: 40 },
+  },
+  longestFaultMs: 10_000,
+  inputs: {
+    kinds: [...MOVING, ...TIMED, ...TRANSACTING, ...SPLITTING],
+    count: [2, 5, 15],
+    keyCount: [2, 3, 6],
+  },
+} satisfies Envelope<ShardInput>;
+
+/** The envelope with short faults, where a run costs a fifth as much. */
+export const briskEnvelope = {
+  ...envelope,
+  faults: { ...envelope.faults, duplication: { maxMs: 900 }, delay: { maxMs: 900 } },
+  longestFaultMs: 1000,
+} satisfies Envelope<ShardInput>;

@@ -1,0 +1,224 @@
+/**
+ * One transaction between `p` and `q` is interrupted at a step of its commit, or overtaken by its own
+ * old messages. Other clients then try each kind of operation on its keys.
+ */
+import type { Cluster } from 'faultlab';
+import { cutBetween, restartAll } from '../../kit/faults.ts';
+import { type GroupId, MAX_OFFSET_MS, shardIn } from '../contract.ts';
+import { expectNoFlood } from './costs.ts';
+import {
+  awaitLateCopies,
+  deposeAt,
+  freezeAt,
+  OUTAGE_MS,
+  restartFromSnapshots,
+  thaw,
+  withLateCopies,
+} from './interruptions.ts';
+import { nodesOf, observedState } from './observed-state.ts';
+import { timestampWorkload } from './timestamp-workload.ts';
+import { get } from './transaction-steps.ts';
+import { transactionWorkload } from './transaction-workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { type KeyOperation, keyIn, shardWorkload } from './workload.ts';
+
+/** A transaction, an operator, five rivals, and two that fill logs. */
+export const CLIENT_COUNT = 9;
+/** With the usual protocol, both shards have promised and `q` has not heard the decision. */
+export const DECIDED_STEP = 3;
+
+/** How long rivals have to get past a lock. A client may first have to find a new leader. */
+const RIVALS_MS = 500;
+/** Longer than a coordinator is likely to wait for a vote. */
+const SHORT_OUTAGE_MS = 4000;
+const HOME_SHARDS = { p: 0, q: 8 };
+
+export type Side = keyof typeof HOME_SHARDS;
+export type Interruption =
+  | { readonly kind: 'deposed leader' | 'power failure' | 'outage' }
+  /** The shard of this group moves to `r`. After a split, only its upper half does. */
+  | { readonly kind: 'move' | 'split'; readonly of: Side };
+
+/** New keys for a round, which `p` and `q` own. A split at `middle` parts each `lower` and `upper`. */
+function keysOfRound(cluster: Cluster<ShardedKvContract>, round: number) {
+  const workload = shardWorkload(cluster);
+  const keysOf = (side: Side) => {
+    const key = (suffix: string) => keyIn(cluster, HOME_SHARDS[side], `${round}${suffix}`);
+    workload.ensureOwner(key('1'), side);
+    const [lower, middle, upper] = [key('1'), key('5'), key('6')];
+    return { lower, middle, upper, read: key('7'), put: key('8'), cas: key('9') };
+  };
+  const keys = { p: keysOf('p'), q: keysOf('q') };
+  workload.expectSettled();
+  cluster.run(500); // lets the messages of these moves end
+  return keys;
+}
+
+type RoundKeys = ReturnType<typeof keysOfRound>;
+
+/** Runs one interrupted transaction. Returns the keys that only got appends. */
+export function interruptTransaction(
+  cluster: Cluster<ShardedKvContract>,
+  interruption: Interruption,
+  step: number,
+): string[] {
+  const { c1 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const keys = keysOfRound(cluster, step);
+  const { p, q } = keys;
+  const appended = [p.lower, p.upper, q.lower, q.upper];
+  const steps = [...[...appended, q.put, q.cas].map((key) => txns.append(key)), get(q.read)];
+  const begin = () => txns.transact(c1, steps);
+  if (interruption.kind === 'deposed leader') deposeAt(cluster, step, begin);
+  else {
+    // The group whose shard moves still reaches `r`.
+    const group = 'of' in interruption && interruption.of === 'p' ? 'q' : 'p';
+    freezeAt(cluster, { step, group }, begin);
+    if (interruption.kind === 'power failure') restartFromSnapshots(cluster);
+    if (interruption.kind === 'outage') beginOutage(cluster, step);
+    if ('of' in interruption) moveToR(cluster, interruption.kind, keys[interruption.of]);
+  }
+  startReaders(cluster, keys);
+  // Before the first promise, a write would only make the transaction begin again.
+  const expectOverwritten = step > 1 ? startWriters(cluster, keys) : undefined;
+  cluster.run(RIVALS_MS);
+  if (interruption.kind === 'outage') {
+    const { c3, c5 } = cluster.ids;
+    expectNoFlood(cluster, [c3, c5], 'their keys were locked');
+    cluster.heal();
+  }
+  thaw(cluster);
+  txns.settle();
+  timestampWorkload(cluster).settle();
+  shardWorkload(cluster).settle();
+  expectOverwritten?.();
+  restartAll(cluster);
+  return [...appended, q.read];
+}
+
+function beginOutage(cluster: Cluster<ShardedKvContract>, step: number): void {
+  cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
+  cluster.isolate(cluster.ids.c1);
+  cluster.run(step === DECIDED_STEP ? OUTAGE_MS : SHORT_OUTAGE_MS);
+}
+
+function moveToR(
+  cluster: Cluster<ShardedKvContract>,
+  kind: 'move' | 'split',
+  { middle, upper }: RoundKeys[Side],
+): void {
+  if (kind === 'split') splitAt(cluster, middle);
+  const shard = moveKey(cluster, upper, 'r');
+  const hasArrived = () => observedState(cluster).groups.get('r')?.serving.includes(shard) ?? false;
+  cluster.runUntil(hasArrived, 1500);
+}
+
+function splitAt(cluster: Cluster<ShardedKvContract>, at: string): void {
+  const shard = shardIn(observedState(cluster).latestConfig, at);
+  shardWorkload(cluster).changeAndWait(cluster.ids.c2, { kind: 'split', shard, at });
+}
+
+function moveKey(cluster: Cluster<ShardedKvContract>, key: string, group: GroupId) {
+  const shard = shardIn(observedState(cluster).latestConfig, key);
+  shardWorkload(cluster).changeAndWait(cluster.ids.c2, { kind: 'move', shard, group });
+  return shard;
+}
+
+function startReaders(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys): void {
+  const { c3, c7 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  txns.invokePlain(c3, get(p.upper), () => txns.invokePlain(c3, get(q.upper)));
+  timestampWorkload(cluster).snapshot(c7, [p.lower, q.lower, p.upper, q.upper]);
+}
+
+/** Returns the check of the put and the cas, which a history of appends cannot hold. */
+function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys): () => void {
+  const { c2, c4, c5, c6 } = cluster.ids;
+  const workload = shardWorkload(cluster);
+  const txns = transactionWorkload(cluster);
+  txns.invokePlain(c4, txns.append(q.read), () => txns.invokePlain(c4, get(p.lower)));
+  const value = workload.newValue();
+  const written: KeyOperation[] = [];
+  for (const [client, operation] of [
+    [c5, { kind: 'put', key: q.put, value }],
+    [c6, { kind: 'cas', key: q.cas, from: '', to: value }],
+  ] as const)
+    workload.invoke(client, operation, ({ done }) => done === false || written.push(operation));
+  return () => {
+    for (const { kind, key } of written) {
+      const held = workload.callAndWait(c2, { kind: 'get', key }).value ?? '';
+      cluster.expect(held.startsWith(value), {
+        kind: 'safety',
+        ruleId: 'not-serializable',
+        about: { keys: [key] },
+        rule: 'Transactions take effect in some serial order that keeps each client’s own in order (handout, Part F)',
+        evidence: `a ${kind} wrote "${value}" to ${key}, and a transaction appended to that key; in either order it would begin with "${value}", but it holds "${held}"`,
+        lookAt: `a ${kind} meets the lock of a transaction: what is it told, and is the lock still there?`,
+      });
+    }
+  };
+}
+
+export type Meanwhile = 'nothing' | 'moves' | 'split';
+
+/**
+ * The messages of two transactions arrive again, while a third one of their client holds one of their
+ * keys. Another key was only read, so a late request to lock it finds it unchanged.
+ */
+export function repeatOldMessages(
+  cluster: Cluster<ShardedKvContract>,
+  meanwhile: Meanwhile,
+  round: number,
+): string[] {
+  const { c1, c3 } = cluster.ids;
+  const workload = shardWorkload(cluster);
+  const txns = transactionWorkload(cluster);
+  const store = timestampWorkload(cluster);
+  const { p, q } = keysOfRound(cluster, round);
+  const appendToBoth = () => [txns.append(p.lower), txns.append(q.upper)];
+  // An undisturbed transaction first, after which everybody knows the leaders.
+  txns.transactAndWait(c1, appendToBoth());
+  // A request that is much later may be refused as clock skew, but moves take their time.
+  const arrivalMs = cluster.nowMs + (meanwhile === 'nothing' ? 480 : 2000);
+  // A copy of a decision would remind a shard of what it may have lost in a move or a split.
+  const copiesMax = meanwhile === 'nothing' ? Infinity : 1;
+  withLateCopies(cluster, { arrivalMs, copiesMax }, () => {
+    txns.transactAndWait(c1, [txns.append(p.lower), get(q.read)]);
+    txns.transactAndWait(c1, appendToBoth());
+    cluster.run(60); // the client may be answered before the parts are told
+  });
+  if (meanwhile === 'split') splitAt(cluster, q.middle);
+  if (meanwhile === 'moves') for (const group of ['p', 'q']) moveKey(cluster, q.upper, group);
+  workload.expectSettled();
+  store.snapshot(c3, [p.lower, q.upper]);
+  store.wait(c3);
+  freezeAt(cluster, { step: DECIDED_STEP, group: 'p' }, () => txns.transact(c1, appendToBoth()));
+  awaitLateCopies(cluster, arrivalMs);
+  thaw(cluster);
+  txns.settle();
+  store.repeatReads(c3, 1);
+  txns.transactAndWait(c3, [txns.append(q.read)]);
+  return [p.lower, q.upper, q.read];
+}
+
+/**
+ * A shard of `p`, whose clocks are ahead, has promised a time in the reader's future and does not hear
+ * the decision. If the client is told of the commit meanwhile, a snapshot of that shard must show it.
+ */
+export function snapshotAfterCommit(
+  cluster: Cluster<ShardedKvContract>,
+  { ahead, behind }: { readonly ahead: string; readonly behind: string },
+): void {
+  const { c1, c2, c3 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const appendToBoth = () => [txns.append(behind), txns.append(ahead)];
+  // An undisturbed transaction first, after which everybody knows the leaders.
+  txns.transactAndWait(c1, appendToBoth());
+  cluster.run(MAX_OFFSET_MS);
+  txns.invokePlainAndWait(c2, txns.append(`${ahead}2`));
+  freezeAt(cluster, { step: DECIDED_STEP, group: 'q' }, () => txns.transact(c1, appendToBoth()));
+  cluster.run(30);
+  timestampWorkload(cluster).snapshot(c3, [ahead]);
+  cluster.run(100);
+  thaw(cluster);
+}

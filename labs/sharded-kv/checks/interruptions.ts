@@ -1,0 +1,146 @@
+/**
+ * Faults that strike a move or a transaction at one step of its protocol. The grader does not know the
+ * protocol: a step is a message between two groups, and a scenario tries each of the first few.
+ */
+import type { Cluster, NodeId, WireMessage } from 'faultlab';
+import { powerFailure } from '../../kit/faults.ts';
+import { isOkBody } from '../../kit/store-requests.ts';
+import { type GroupId, SNAPSHOT_EVERY } from '../contract.ts';
+import { isMigration, isWithinGroup } from './nemesis.ts';
+import { groupOf, observedState } from './observed-state.ts';
+import type { ShardedKvContract } from './types.ts';
+import { keyIn, shardWorkload } from './workload.ts';
+
+/** Two requests with their replies: fetch and delete, or prepare and decide. */
+export const STEPS = [1, 2, 3, 4];
+/** Longer than any time after which a program is likely to give up on another group. */
+export const OUTAGE_MS = 35_000;
+
+/** A protocol with fewer steps is over by then. */
+const STEP_WITHIN_MS = 1000;
+/** Enough for a leader to act on a message, and too little for its followers to elect another. */
+const DEPOSED_MS = 120;
+const FILL_WITHIN_MS = 1500;
+
+/** Counts steps, and tells when one is reached. Asking a follower, or being refused, is none. */
+function stepCounter(cluster: Cluster<ShardedKvContract>, step: number) {
+  const workload = shardWorkload(cluster);
+  const leaders = workload.observed.groupIds.map((group) => workload.leader(group));
+  let count = 0;
+  return (message: WireMessage): boolean =>
+    isMigration(message) &&
+    (message.kind === 'request' ? leaders.includes(message.to) : isOkBody(message.body)) &&
+    ++count === step;
+}
+
+/**
+ * Runs `begin`, and returns at the message of `step`. That one is lost, and so are all between `group`
+ * and other groups, until the filter is removed.
+ */
+export function freezeAt(
+  cluster: Cluster<ShardedKvContract>,
+  { step, group }: { readonly step: number; readonly group: GroupId },
+  begin: () => void,
+): void {
+  const isAtStep = stepCounter(cluster, step);
+  let isFrozen = false;
+  cluster.filter((message) => {
+    isFrozen ||= isAtStep(message);
+    const isOfGroup = [message.from, message.to].some((node) => groupOf(node) === group);
+    return isFrozen && isOfGroup && isMigration(message) ? 'drop' : undefined;
+  });
+  begin();
+  cluster.runUntil(() => isFrozen, STEP_WITHIN_MS);
+  isFrozen = true;
+  cluster.note(`from message ${step} on, all between ${group} and other groups are lost`);
+}
+
+export function thaw(cluster: Cluster<ShardedKvContract>): void {
+  cluster.filter(undefined);
+  cluster.note('messages between groups arrive again');
+}
+
+/**
+ * Runs `begin`. The node that gets the message of `step` can no longer reach its own group, and soon
+ * crashes. So what it tells others meanwhile is in no log. It stays down.
+ */
+export function deposeAt(
+  cluster: Cluster<ShardedKvContract>,
+  step: number,
+  begin: () => void,
+): void {
+  const isAtStep = stepCounter(cluster, step);
+  let deposed: NodeId | undefined;
+  cluster.filter((message) => {
+    if (isAtStep(message)) deposed = message.to;
+    return message.from === deposed && isWithinGroup(message) ? 'drop' : undefined;
+  });
+  begin();
+  cluster.runUntil(() => deposed !== undefined, STEP_WITHIN_MS);
+  if (deposed !== undefined) {
+    cluster.note(
+      `${deposed} gets message ${step} between the groups, and its own no longer hears it`,
+    );
+    cluster.run(DEPOSED_MS);
+    cluster.crash(deposed);
+  }
+  cluster.filter(undefined);
+}
+
+/**
+ * Lets `p` and `q` take a snapshot, and cuts the power, so that the snapshots are all they know. The
+ * last two clients fill the logs. Nothing waits for them: before part D, a move may hold them up.
+ */
+export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void {
+  const workload = shardWorkload(cluster);
+  const observed = observedState(cluster);
+  const snapshotsOf = (group: GroupId) =>
+    Math.floor((observed.groups.get(group)?.index ?? 0) / SNAPSHOT_EVERY);
+  const unfilled = new Set(['p', 'q']);
+  for (const [i, group] of [...unfilled].entries()) {
+    const client = cluster.clients.at(-1 - i) ?? '';
+    const served = observed.groups.get(group)?.serving ?? [];
+    const shard = served.findLast((id) => observed.latestConfig.shards[id] === group) ?? 0;
+    const before = snapshotsOf(group);
+    const fill = () => {
+      if (snapshotsOf(group) > before) unfilled.delete(group);
+      if (!unfilled.has(group)) return;
+      const key = keyIn(cluster, shard, 'log');
+      const put = { kind: 'put', key, value: workload.newValue() } as const;
+      workload.invoke(client, put, () => cluster.after(1, fill));
+    };
+    fill();
+  }
+  cluster.runUntil(() => unfilled.size === 0, FILL_WITHIN_MS);
+  unfilled.clear();
+  cluster.run(50); // lets the snapshots reach the disks
+  cluster.note('p and q have filled their logs, and the power fails');
+  powerFailure(cluster);
+  workload.awaitLeaders();
+}
+
+/**
+ * Copies the requests between groups that are sent during `action`. The copies arrive just before
+ * `arrivalMs`, the last one first, so that no later message undoes what an earlier one does.
+ */
+export function withLateCopies(
+  cluster: Cluster<ShardedKvContract>,
+  { arrivalMs, copiesMax = Infinity }: { readonly arrivalMs: number; readonly copiesMax?: number },
+  action: () => void,
+): void {
+  let copies = 0;
+  cluster.filter((message) => {
+    if (!isMigration(message) || message.kind !== 'request' || copies >= copiesMax)
+      return undefined;
+    return { duplicateAfterMs: Math.max(1, arrivalMs - 10 * ++copies - cluster.nowMs) };
+  });
+  cluster.note('requests between groups are copied, and the copies held back');
+  action();
+  cluster.filter(undefined);
+}
+
+/** Runs until the copies have arrived, and their entries are applied. */
+export function awaitLateCopies(cluster: Cluster<ShardedKvContract>, arrivalMs: number): void {
+  cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 100);
+  cluster.note('the copies have arrived');
+}

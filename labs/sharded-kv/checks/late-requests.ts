@@ -1,0 +1,113 @@
+/** Steps in which a request reaches a log when its client has long moved on, or is heard very late. */
+import type { Cluster, NodeId } from 'faultlab';
+import { cutBetween } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { type GroupId, MAX_OFFSET_MS } from '../contract.ts';
+import { isSuccessReply, isWithinGroup } from './nemesis.ts';
+import { groupOf, nodesOf, observedState } from './observed-state.ts';
+import type { ShardedKvContract } from './types.ts';
+import { ANSWER_WITHIN_MS, type ClientOperation, shardWorkload } from './workload.ts';
+
+/** A request that is delayed longer than this may be refused as clock skew. */
+export const LATE_MS = MAX_OFFSET_MS - 10;
+/** Longer than any time after which a program is likely to forget a client. */
+const UNHEARD_MS = 65_000;
+/** A client that never asks the followers is not kept from the leader for longer. */
+const DETOUR_MS = 2500;
+
+interface Pair {
+  readonly group: GroupId;
+  readonly client: NodeId;
+  readonly first: ClientOperation;
+  readonly second: ClientOperation;
+  /** @default `client` */
+  readonly secondClient?: NodeId;
+}
+
+/**
+ * Gets two requests of a client into a log as first, second, first. The leader answers the first and
+ * is cut off. Its successor takes the second, and then a late copy of the first, before it has applied
+ * anything. So only `apply` can tell that the copy is old.
+ */
+export function repeatBehindNext(cluster: Cluster<ShardedKvContract>, pair: Pair): void {
+  const { group, client, second, secondClient = client } = pair;
+  const workload = shardWorkload(cluster);
+  const leader = workload.leader(group);
+  const followers = without(nodesOf(cluster, group), leader);
+  const arrivalMs = answerAndCutOff(cluster, pair, leader);
+  cluster.filter(undefined);
+  cluster.run(1);
+  workload.invoke(secondClient, second);
+  const hasSuccessor = () => observedState(cluster).leaderOf(group, followers) !== undefined;
+  cluster.runUntil(hasSuccessor, Math.max(0, arrivalMs - cluster.nowMs));
+  cluster.note(`until a copy of the last request of ${client} arrives, ${group} commits nothing`);
+  cluster.filter((message) =>
+    isWithinGroup(message) && groupOf(message.to) === group && message.kind === 'reply'
+      ? 'drop'
+      : undefined,
+  );
+  cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 20);
+  cluster.filter(undefined);
+  workload.settle();
+  cluster.heal();
+  cluster.run(200);
+}
+
+/** Performs the first operation. Returns when its copies will arrive at the followers. */
+function answerAndCutOff(
+  cluster: Cluster<ShardedKvContract>,
+  { group, client, first }: Pair,
+  leader: NodeId,
+): number {
+  const workload = shardWorkload(cluster);
+  const followers = without(nodesOf(cluster, group), leader);
+  const lackingCopy = new Set(followers);
+  const detourEndMs = cluster.nowMs + DETOUR_MS;
+  let arrivalMs: number | undefined;
+  let isAnswered = false;
+  cluster.filter((message) => {
+    isAnswered ||= isSuccessReply(message) && message.from === leader && message.to === client;
+    if (message.from !== client || groupOf(message.to) !== group) return undefined;
+    // The client asks the followers only if the leader is silent.
+    if (!lackingCopy.delete(message.to))
+      return lackingCopy.size > 0 && cluster.nowMs < detourEndMs ? 'drop' : undefined;
+    arrivalMs ??= cluster.nowMs + LATE_MS - 10;
+    return { duplicateAfterMs: Math.max(1, arrivalMs - cluster.nowMs) };
+  });
+  cluster.run(1);
+  workload.invoke(client, first);
+  cluster.runUntil(() => isAnswered || !workload.isBusy(client), DETOUR_MS + ANSWER_WITHIN_MS);
+  // The cut loses the news of the commit. After its restart the leader sends the client on at once.
+  cutBetween(cluster, [leader], followers);
+  cluster.crash(leader);
+  cluster.restart(leader);
+  workload.settle();
+  return arrivalMs ?? cluster.nowMs;
+}
+
+/**
+ * Lets a client hear nothing for a minute after its operation is done. `overtake` runs at the
+ * beginning and at the end of that time, when the client cannot even repeat its request.
+ */
+export function hearAfterAMinute(
+  cluster: Cluster<ShardedKvContract>,
+  { client, operation }: { readonly client: NodeId; readonly operation: ClientOperation },
+  overtake: () => void,
+): void {
+  const workload = shardWorkload(cluster);
+  let isDone = false;
+  cluster.filter((message) => {
+    const isReply = isSuccessReply(message) && message.to === client;
+    isDone ||= isReply;
+    return isReply ? 'drop' : undefined;
+  });
+  workload.invoke(client, operation);
+  cluster.runUntil(() => isDone, ANSWER_WITHIN_MS);
+  cluster.isolate(client);
+  cluster.filter(undefined);
+  overtake();
+  cluster.run(UNHEARD_MS);
+  overtake();
+  cluster.heal();
+  workload.settle();
+}

@@ -1,0 +1,79 @@
+/** What the swarm checks while faults persist, and after they are over. */
+import type { Cluster, Connectivity, NodeId } from 'faultlab';
+import { CONTROLLERS, observedState } from './observed-state.ts';
+import { finishTimestamps } from './timestamp-steps.ts';
+import { timestampWorkload } from './timestamp-workload.ts';
+import { swarmKeys, trafficOf } from './traffic.ts';
+import { finishTransactions } from './transaction-checks.ts';
+import { transactionWorkload } from './transaction-workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { shardWorkload } from './workload.ts';
+
+/**
+ * Whether a client reaches a majority of each group, and all these nodes reach each other. The rest
+ * must be out of their way, as a Raft without pre-vote may be disturbed by a node that it half hears.
+ */
+function reachesMajorities(
+  cluster: Cluster<ShardedKvContract>,
+  { running, reaches, areConnected }: Connectivity,
+  client: NodeId,
+): boolean {
+  const observed = observedState(cluster);
+  const core = cluster.nodes.filter((node) => areConnected(client, node));
+  const rest = cluster.nodes.filter((node) => running.includes(node) && !core.includes(node));
+  const hasMajority = (nodes: readonly NodeId[]) =>
+    nodes.filter((node) => core.includes(node)).length > nodes.length / 2;
+  return (
+    [CONTROLLERS, ...observed.groupIds].every((group) => hasMajority(observed.nodesOf(group))) &&
+    core.every((a) => core.every((b) => a === b || areConnected(a, b))) &&
+    rest.every((a) => core.every((b) => !reaches(a, b) && !reaches(b, a)))
+  );
+}
+
+/** Checks that moves end and every key can be written, though minorities and clients are away. */
+export function expectMajoritiesServe(
+  cluster: Cluster<ShardedKvContract>,
+  connectivity: Connectivity,
+): void {
+  const workload = shardWorkload(cluster);
+  const { reader } = workload;
+  if (workload.isBusy(reader) || !reachesMajorities(cluster, connectivity, reader)) return;
+  trafficOf(cluster).stop();
+  cluster.note(`the faults persist, but ${reader} reaches a majority of each group`);
+  workload.expectSettled();
+  for (const key of swarmKeys(cluster, 'plain').slice(0, 2)) workload.appendAndWait(reader, key);
+  const txns = transactionWorkload(cluster);
+  if (!txns.isUsed) return;
+  const keys = swarmKeys(cluster, 'transacted');
+  txns.transactAndWait(
+    reader,
+    keys.slice(0, 2).map((key) => txns.append(key)),
+  );
+}
+
+/** Checks that all operations end. From then on no request is late, so none may be refused. */
+export function expectAllEnd(cluster: Cluster<ShardedKvContract>): void {
+  trafficOf(cluster).stop();
+  shardWorkload(cluster).settle();
+  timestampWorkload(cluster).settle();
+  transactionWorkload(cluster).settle();
+  trafficOf(cluster).tolerateRefusals(false);
+}
+
+export function finishPlainKeys(cluster: Cluster<ShardedKvContract>): void {
+  const workload = shardWorkload(cluster);
+  if (
+    workload.completedSince(0).some(({ input }) => swarmKeys(cluster, 'plain').includes(input.key))
+  )
+    workload.finish();
+}
+
+export function finishTimedKeys(cluster: Cluster<ShardedKvContract>): void {
+  if (timestampWorkload(cluster).writes.length === 0) return;
+  finishTimestamps(cluster, swarmKeys(cluster, 'timed'), shardWorkload(cluster).reader);
+}
+
+export function finishTransactedKeys(cluster: Cluster<ShardedKvContract>): void {
+  if (transactionWorkload(cluster).isUsed)
+    finishTransactions(cluster, swarmKeys(cluster, 'transacted'));
+}

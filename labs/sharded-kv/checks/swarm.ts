@@ -1,0 +1,47 @@
+/** The lab's swarm, for scenarios and hunts. */
+import { type Cluster, type Envelope, type NodeId, swarm } from 'faultlab';
+import { clauses } from './clauses.ts';
+import { briskEnvelope, type ShardInput } from './envelope.ts';
+import { CONTROLLERS, observedState } from './observed-state.ts';
+import { trafficOf } from './traffic.ts';
+import type { ShardedKvContract } from './types.ts';
+
+const PROGRESS = ['progress', 'not-settled'];
+const TIDINESS = ['garbage', 'not-quiet'];
+/** These checks end with a power failure, which would revive a group that is stuck. So they are last. */
+const HISTORIES = ['changes', 'linearizability', 'snapshots', 'serializability'];
+
+interface SwarmScope {
+  readonly kinds: Envelope<ShardInput>['inputs']['kinds'];
+  /** Whether garbage and traffic at rest are checked, which needs part D. */
+  readonly mustBeTidy?: boolean;
+  /** @default the envelope with short faults */
+  readonly envelope?: Envelope<ShardInput>;
+}
+
+function leaders(cluster: Cluster<ShardedKvContract>): NodeId[] {
+  const observed = observedState(cluster);
+  return [CONTROLLERS, ...observed.groupIds].flatMap((group) => observed.leaderOf(group) ?? []);
+}
+
+/** Whole groups, and a leader with a client, which hears what that says after it has been deposed. */
+function groups(cluster: Cluster<ShardedKvContract>): NodeId[][] {
+  const observed = observedState(cluster);
+  return [
+    ...[CONTROLLERS, ...observed.groupIds].map((group) => observed.nodesOf(group)),
+    ...leaders(cluster).map((leader) => [leader, cluster.ids.c1]),
+  ];
+}
+
+export function shardSwarm({ kinds, mustBeTidy = false, envelope = briskEnvelope }: SwarmScope) {
+  const checked = [...PROGRESS, ...(mustBeTidy ? TIDINESS : []), ...HISTORIES];
+  return swarm<ShardedKvContract, ShardInput>({
+    envelope: { ...envelope, inputs: { ...envelope.inputs, kinds } },
+    clauses: checked.flatMap((id) => clauses.filter((clause) => clause.id === id)),
+    prepare: (cluster) => cluster.after(1, () => trafficOf(cluster).start()),
+    operate: (cluster, input, draw) => trafficOf(cluster).beginSeries(input, draw),
+    targets: leaders,
+    groups,
+    scale: { startMs: [600], busyMs: [600, 1500], operations: [8, 20], faults: [4, 8, 16] },
+  });
+}

@@ -1,0 +1,205 @@
+/**
+ * The workload of the swarm: series of operations of all parts. Each of the three workloads has keys
+ * of its own, in the same shards, because each judges what its keys hold by another model.
+ */
+import type { Cluster, Draw, NodeId } from 'faultlab';
+import { type Change, MAX_OFFSET_MS, type Step, shardIn } from '../contract.ts';
+import type { ShardInput, SwarmKind } from './envelope.ts';
+import { observedState } from './observed-state.ts';
+import { SAFE_OFFSET } from './timestamp-steps.ts';
+import { timestampWorkload } from './timestamp-workload.ts';
+import { transactionWorkload } from './transaction-workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { type KeyOperation, keyIn, shardWorkload } from './workload.ts';
+
+/** The shards of the keys, and their places among the split points. */
+const PLACES = [
+  [0, '2'],
+  [8, '2'],
+  [0, '6'],
+  [8, '6'],
+  [1, '4'],
+  [9, '4'],
+] as const;
+const SPLIT_POINTS = ['3', '5', '6'];
+/** No change is begun while a group is this far behind, so that it can catch up in time. */
+const BACKLOG_MAX = 4;
+
+type Family = 'plain' | 'timed' | 'transacted';
+
+/** The keys of one workload. */
+export const swarmKeys = (cluster: Cluster<ShardedKvContract>, family: Family): string[] =>
+  PLACES.map(([shard, place]) => keyIn(cluster, shard, `${place}${family.slice(0, 2)}`));
+
+interface Turn {
+  readonly client: NodeId;
+  readonly keyCount: number;
+  readonly draw: Draw;
+  readonly then: () => void;
+}
+
+class Traffic {
+  readonly #cluster: Cluster<ShardedKvContract>;
+  readonly #clientsInSeries = new Set<NodeId>();
+  readonly #clockOffsetsMs = new Map<NodeId, number>();
+  /** What each plain key was last seen to hold, so that a cas often succeeds. */
+  readonly #lastSeen = new Map<string, string>();
+  #pendingChanges = 0;
+  #isStopped = false;
+
+  constructor(cluster: Cluster<ShardedKvContract>) {
+    this.#cluster = cluster;
+  }
+
+  /** Lets `p` and `q` join. Faults may make any request so late that it looks like clock skew. */
+  start(): void {
+    const workload = shardWorkload(this.#cluster);
+    this.tolerateRefusals(true);
+    workload.invoke(workload.reader, { kind: 'join', groups: workload.groupsOf('p', 'q') });
+  }
+
+  tolerateRefusals(mayRefuse: boolean): void {
+    timestampWorkload(this.#cluster).mayRefuse = mayRefuse;
+    transactionWorkload(this.#cluster).mayRefuse = mayRefuse;
+  }
+
+  /** Ends all series after their current operation. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Begins a series on a free client, if there is one. The reader is kept for the checks. */
+  beginSeries({ kinds, count, keyCount }: ShardInput, draw: Draw): NodeId | undefined {
+    const cluster = this.#cluster;
+    const { reader } = shardWorkload(cluster);
+    const isFree = (id: NodeId) => id !== reader && !this.#clientsInSeries.has(id);
+    const client = draw.shuffle(cluster.clients).find((id) => cluster.isUp(id) && isFree(id));
+    if (client === undefined) return undefined;
+    const perform = (remaining: number) => {
+      if (remaining === 0 || this.#isStopped) return void this.#clientsInSeries.delete(client);
+      const then = () => cluster.after(1, () => perform(remaining - 1));
+      this.#perform(draw.pick(kinds), { client, keyCount, draw, then });
+    };
+    this.#clientsInSeries.add(client);
+    perform(count);
+    return client;
+  }
+
+  #perform(kind: SwarmKind, turn: Turn): void {
+    const { client, draw, then } = turn;
+    const store = timestampWorkload(this.#cluster);
+    const txns = transactionWorkload(this.#cluster);
+    const keysOf = (family: Family) =>
+      draw.shuffle(swarmKeys(this.#cluster, family).slice(0, turn.keyCount));
+    const keyOf = (family: Family) => draw.pick(keysOf(family));
+    switch (kind) {
+      case 'get':
+      case 'put':
+      case 'append':
+      case 'cas':
+        this.#onKey(kind, keyOf('plain'), turn);
+        break;
+      case 'move':
+      case 'join or leave':
+      case 'split':
+        this.#change(this.#drawChange(kind, turn), turn);
+        break;
+      case 'putAt':
+        store.write(client, keyOf('timed'), then);
+        break;
+      case 'snapshot':
+        store.snapshot(client, keysOf('timed'), then);
+        break;
+      case 'snapshotAt': {
+        const at = draw.pick([store.writes, store.reads]).at(-draw.int(1, 5))?.at;
+        if (at === undefined) then();
+        else store.snapshotAt(client, at, keysOf('timed'), then);
+        break;
+      }
+      case 'transact': {
+        const stepOn = (key: string): Step =>
+          draw.chance(0.4) ? { kind: 'get', key } : txns.append(key);
+        txns.transact(client, keysOf('transacted').slice(0, draw.int(2, 3)).map(stepOn), then);
+        break;
+      }
+      case 'get beside transactions':
+        txns.invokePlain(client, { kind: 'get', key: keyOf('transacted') }, then);
+        break;
+      case 'append beside transactions':
+        txns.invokePlain(client, txns.append(keyOf('transacted')), then);
+        break;
+      case 'snapshot beside transactions':
+        store.snapshot(client, keysOf('transacted'), then);
+        break;
+      case 'jump':
+        this.#jumpClocks(turn);
+        break;
+    }
+  }
+
+  #onKey(kind: KeyOperation['kind'], key: string, { client, then }: Turn): void {
+    const workload = shardWorkload(this.#cluster);
+    const [from, value] = [this.#lastSeen.get(key) ?? '', workload.newValue()];
+    const operations = {
+      get: { kind: 'get', key },
+      put: { kind: 'put', key, value },
+      append: { kind: 'append', key, value },
+      cas: { kind: 'cas', key, from, to: value },
+    } as const;
+    workload.invoke(client, operations[kind], (result) => {
+      if (kind === 'get') this.#lastSeen.set(key, result.value ?? '');
+      else if (result.done !== false)
+        this.#lastSeen.set(key, kind === 'append' ? from + value : value);
+      then();
+    });
+  }
+
+  #drawChange(kind: 'move' | 'join or leave' | 'split', { keyCount, draw }: Turn): Change {
+    const { latestConfig, groupIds } = observedState(this.#cluster);
+    const [first, place] = draw.pick(PLACES.slice(0, keyCount));
+    const key = keyIn(
+      this.#cluster,
+      first,
+      kind === 'split' ? draw.pick(SPLIT_POINTS) : `${place}z`,
+    );
+    const shard = shardIn(latestConfig, key);
+    if (kind === 'split') return { kind, shard, at: key };
+    const group = draw.pick(
+      groupIds.filter((id) => kind !== 'move' || id !== latestConfig.shards[shard]),
+    );
+    if (!Object.hasOwn(latestConfig.groups, group))
+      return { kind: 'join', groups: shardWorkload(this.#cluster).groupsOf(group) };
+    return kind === 'move' ? { kind, shard, group } : { kind: 'leave', groups: [group] };
+  }
+
+  #change(change: Change, { client, then }: Turn): void {
+    const { latestConfig, groupIds, groups } = observedState(this.#cluster);
+    const slowestNum = Math.min(...groupIds.map((id) => groups.get(id)?.num ?? 0));
+    if (latestConfig.num + this.#pendingChanges - slowestNum >= BACKLOG_MAX) {
+      then();
+      return;
+    }
+    this.#pendingChanges++;
+    shardWorkload(this.#cluster).invoke(client, change, () => {
+      this.#pendingChanges--;
+      then();
+    });
+  }
+
+  /** Sets the clock of the client, of a replica or of a group to either end of what is allowed. */
+  #jumpClocks({ client, draw, then }: Turn): void {
+    const observed = observedState(this.#cluster);
+    const group = observed.nodesOf(draw.pick(observed.groupIds));
+    const offsetMs = (draw.pick([-1, 1]) * SAFE_OFFSET * MAX_OFFSET_MS) / 2;
+    for (const node of draw.pick([[client], [draw.pick(group)], group, group])) {
+      const jumpMs = offsetMs - (this.#clockOffsetsMs.get(node) ?? 0);
+      if (jumpMs !== 0) this.#cluster.jumpClock(node, jumpMs);
+      this.#clockOffsetsMs.set(node, offsetMs);
+    }
+    then();
+  }
+}
+
+/** The traffic of a run, created on first use. */
+export const trafficOf = (cluster: Cluster<ShardedKvContract>): Traffic =>
+  cluster.state('traffic', () => new Traffic(cluster));

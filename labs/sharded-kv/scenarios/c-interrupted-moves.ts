@@ -1,0 +1,157 @@
+/** Part C, continued: a move is interrupted at each of its steps, or meets the messages of older ones. */
+
+import type { Cluster, Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { cutBetween, restartAll } from '../../kit/faults.ts';
+import { MOVING } from '../checks/envelope.ts';
+import {
+  awaitLateCopies,
+  deposeAt,
+  freezeAt,
+  OUTAGE_MS,
+  restartFromSnapshots,
+  STEPS,
+  thaw,
+  withLateCopies,
+} from '../checks/interruptions.ts';
+import { isMigration } from '../checks/nemesis.ts';
+import { groupOf, nodesOf, observedState } from '../checks/observed-state.ts';
+import { SWARM } from '../checks/seeds.ts';
+import { shardSwarm } from '../checks/swarm.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { keyIn, shardWorkload } from '../checks/workload.ts';
+import type { Shard } from '../contract.ts';
+
+const INTERRUPTIONS = ['deposed leader', 'power failure', 'deposed leader', 'outage'] as const;
+/** Time for three moves. */
+const COPIES_LATE_MS = 3000;
+
+function moveToOther(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
+  const owner = observedState(cluster).latestConfig.shards[shard];
+  shardWorkload(cluster).move(shard, owner === 'p' ? 'q' : 'p');
+}
+
+/**
+ * Has `c2` set a key by a cas without hearing of it, and `c1` write on. A second execution would fail,
+ * so only the saved answer is right.
+ */
+function leaveCasUnheard(cluster: Cluster<ShardedKvContract>, key: string): void {
+  const { c1, c2 } = cluster.ids;
+  const workload = shardWorkload(cluster);
+  const from = workload.callAndWait(c2, { kind: 'get', key }).value ?? '';
+  cluster.cut(cluster.nodes, c2);
+  workload.invoke(c2, { kind: 'cas', key, from, to: workload.newValue() });
+  cluster.run(50);
+  workload.appendAndWait(c1, key);
+  workload.callAndWait(c1, { kind: 'get', key });
+}
+
+function moveAndWrite(cluster: Cluster<ShardedKvContract>, shard: Shard, times: number): void {
+  for (let i = 0; i < times; i++) {
+    moveToOther(cluster, shard);
+    shardWorkload(cluster).expectSettled();
+    shardWorkload(cluster).appendAndWait(cluster.ids.c2, keyIn(cluster, shard));
+    cluster.run(250); // lets the last messages of the move end
+  }
+}
+
+function repeatDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
+  const arrivalMs = cluster.nowMs + COPIES_LATE_MS;
+  withLateCopies(cluster, { arrivalMs }, () => moveAndWrite(cluster, shard, 2));
+  freezeAt(cluster, { step: 1, group: 'p' }, () => moveToOther(cluster, shard));
+  awaitLateCopies(cluster, arrivalMs);
+  thaw(cluster);
+}
+
+function repeatAfterThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
+  const arrivalMs = cluster.nowMs + COPIES_LATE_MS;
+  withLateCopies(cluster, { arrivalMs }, () => moveAndWrite(cluster, shard, 3));
+  awaitLateCopies(cluster, arrivalMs);
+}
+
+/** `p` hears that its first move is over only when it has given the shard away a second time. */
+function confirmDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
+  const serves = (group: string) =>
+    observedState(cluster).groups.get(group)?.serving.includes(shard) ?? false;
+  let hasArrived = false;
+  cluster.filter((message) => {
+    hasArrived ||= serves('q');
+    const isReplyOfQ = message.kind === 'reply' && groupOf(message.from) === 'q';
+    return hasArrived && isReplyOfQ && isMigration(message) ? 'drop' : undefined;
+  });
+  moveAndWrite(cluster, shard, 1);
+  cluster.note('since q has the shard, its replies to p are lost');
+  moveToOther(cluster, shard);
+  cluster.runUntil(() => serves('p'), 1000);
+  cutBetween(cluster, nodesOf(cluster, 'q'), nodesOf(cluster, 'k'));
+  moveToOther(cluster, shard);
+  cluster.run(300);
+  thaw(cluster);
+  cluster.run(1500);
+  cluster.heal();
+}
+
+const THIRD_MOVES = [repeatDuringThirdMove, repeatAfterThirdMove, confirmDuringThirdMove];
+
+export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
+  {
+    id: 'C13',
+    title: 'a move that is interrupted at any step, for any time, ends with nothing lost',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, c: 5 },
+    seeds: seedsFor(INTERRUPTIONS),
+    lookAt: 'what has one group told the other that was not in its log, or is not in its snapshot?',
+    run(cluster) {
+      const { c3 } = cluster.ids;
+      const workload = shardWorkload(cluster);
+      const interruption = caseOf(cluster, INTERRUPTIONS);
+      const shard = cluster.draw.int(0, 3);
+      const key = keyIn(cluster, shard);
+      workload.join('p', 'q');
+      for (const step of interruption === 'outage' ? [1] : STEPS) {
+        leaveCasUnheard(cluster, key);
+        const begin = () => moveToOther(cluster, shard);
+        if (interruption === 'deposed leader') deposeAt(cluster, step, begin);
+        else {
+          freezeAt(cluster, { step, group: 'p' }, begin);
+          workload.append(c3, key);
+          if (interruption === 'outage') cluster.run(OUTAGE_MS);
+          else restartFromSnapshots(cluster);
+          thaw(cluster);
+        }
+        workload.expectSettled();
+        cluster.heal();
+        workload.settle();
+        restartAll(cluster);
+        cluster.run(300); // lets the last messages of the move end
+      }
+      workload.finish();
+    },
+  },
+  {
+    id: 'C14',
+    title: 'the messages of two earlier moves of a shard do not disturb its third',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, c: 2 },
+    seeds: seedsFor(THIRD_MOVES),
+    lookAt: 'how does a group know which move a message belongs to, and that the move is over?',
+    run(cluster) {
+      const workload = shardWorkload(cluster);
+      const shard = cluster.draw.int(0, 9);
+      workload.join('p', 'q');
+      workload.ensureOwner(keyIn(cluster, shard), 'p');
+      workload.fill([shard]);
+      cluster.run(250); // lets the last messages of a move end
+      caseOf(cluster, THIRD_MOVES)(cluster, shard);
+      workload.finish();
+    },
+  },
+  {
+    id: 'C15',
+    title: 'under any mix of faults and moves, each key has one history',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
+    ...shardSwarm({ kinds: MOVING }),
+  },
+];

@@ -1,0 +1,83 @@
+/** Part E, continued: versions at the limit of their age, and the swarm. */
+
+import type { Cluster, Scenario } from 'faultlab';
+import { TIMED } from '../checks/envelope.ts';
+import { observedState } from '../checks/observed-state.ts';
+import { LONG_RUN, SWARM } from '../checks/seeds.ts';
+import { shardSwarm } from '../checks/swarm.ts';
+import { finishTimestamps } from '../checks/timestamp-steps.ts';
+import { timestampWorkload } from '../checks/timestamp-workload.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { fourKeys, shardWorkload } from '../checks/workload.ts';
+import { HISTORY_MS, shardOf, type Timestamp } from '../contract.ts';
+
+/** More versions than a program is likely to keep by their number. */
+const VERSION_COUNT = 110;
+/** A store whose writes wait for clocks gets fewer versions. */
+const WRITING_MS = 2000;
+
+/** Reads at each time, moves the shard of the first key, and reads again. */
+function readAroundMove(
+  cluster: Cluster<ShardedKvContract>,
+  times: readonly Timestamp[],
+  keys: readonly [string, ...string[]],
+): void {
+  const { c2 } = cluster.ids;
+  const store = timestampWorkload(cluster);
+  const read = () => {
+    for (const at of times) {
+      store.snapshotAt(c2, at, keys);
+      store.wait(c2);
+    }
+  };
+  read();
+  const shard = shardOf(keys[0]);
+  const owner = observedState(cluster).latestConfig.shards[shard];
+  shardWorkload(cluster).move(shard, owner === 'p' ? 'q' : 'p');
+  read();
+}
+
+export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
+  {
+    id: 'E8',
+    title: 'a read at an old time shows what was there, or is refused once that may be gone',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, c: 2 },
+    seeds: LONG_RUN,
+    lookAt: 'which versions does a shard drop, and how does it know later that it has?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const store = timestampWorkload(cluster);
+      const [hot, cold, other, unwritten] = fourKeys(cluster);
+      // A key may be asked for twice.
+      const keys = [hot, other, cold, unwritten, hot] as const;
+      shardWorkload(cluster).join('p', 'q');
+      const times = [cold, hot, other].map((key) => store.writeAndWait(c1, key));
+      const startMs = store.writes[0]?.callAt ?? 0;
+      const runUntilAge = (ms: number) => cluster.run(Math.max(0, startMs + ms - cluster.nowMs));
+      for (let i = 0; i < VERSION_COUNT && cluster.nowMs < startMs + WRITING_MS; i++)
+        store.writeAndWait(c1, hot);
+      readAroundMove(cluster, times, keys);
+      runUntilAge(0.85 * HISTORY_MS);
+      store.writeAndWait(c1, hot);
+      runUntilAge(0.95 * HISTORY_MS);
+      store.snapshotAt(c2, times[2] ?? 0, keys);
+      store.wait(c2);
+      runUntilAge(1.4 * HISTORY_MS);
+      for (const key of [hot, other]) store.writeAndWait(c1, key);
+      cluster.note('times are read whose versions may be gone');
+      store.mayRefuse = true;
+      readAroundMove(cluster, times, keys);
+      store.mayRefuse = false;
+      finishTimestamps(cluster);
+    },
+  },
+  {
+    id: 'E9',
+    title: 'under any mix of faults, moves and jumps of clocks, every snapshot is consistent',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'which shard is the missing version in, and who owned and led it then?',
+    ...shardSwarm({ kinds: TIMED }),
+  },
+];

@@ -1,0 +1,110 @@
+/** Part F, continued: a commit is interrupted at each of its steps, a reader is slow, and the swarm. */
+
+import type { Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { TRANSACTING } from '../checks/envelope.ts';
+import {
+  CLIENT_COUNT,
+  DECIDED_STEP,
+  type Interruption,
+  interruptTransaction,
+  repeatOldMessages,
+  snapshotAfterCommit,
+} from '../checks/interrupted-transactions.ts';
+import { STEPS } from '../checks/interruptions.ts';
+import { groupOf } from '../checks/observed-state.ts';
+import { LONG_RUN, SWARM } from '../checks/seeds.ts';
+import { shardSwarm } from '../checks/swarm.ts';
+import { offsetGroupClocks, SAFE_OFFSET } from '../checks/timestamp-steps.ts';
+import { finishTransactions } from '../checks/transaction-checks.ts';
+import { get, settleOwners } from '../checks/transaction-steps.ts';
+import { transactionWorkload } from '../checks/transaction-workload.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { fourKeys, shardWorkload } from '../checks/workload.ts';
+
+const INTERRUPTIONS: readonly Interruption[] = [
+  { kind: 'deposed leader' },
+  { kind: 'power failure' },
+  { kind: 'move', of: 'q' },
+  { kind: 'move', of: 'p' },
+  { kind: 'outage' },
+];
+
+/** How a client reads one key and writes another, so that the write comes before the read's end. */
+const WRITERS = ['transaction', 'append and get'] as const;
+
+export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
+  {
+    id: 'F11',
+    title: 'a commit that is interrupted at any step, for any time, keeps its locks and ends',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, r: 3, c: CLIENT_COUNT },
+    seeds: seedsFor(INTERRUPTIONS),
+    lookAt:
+      'which promise or decision was told before it was in a log, or is not in what was saved?',
+    run(cluster) {
+      const interruption = caseOf(cluster, INTERRUPTIONS);
+      shardWorkload(cluster).join('p', 'q', 'r');
+      offsetGroupClocks(cluster, cluster.draw.pick(['p', 'q']), SAFE_OFFSET);
+      const steps = interruption.kind === 'outage' ? [1, DECIDED_STEP] : STEPS;
+      const keys = steps.flatMap((step) => interruptTransaction(cluster, interruption, step));
+      finishTransactions(cluster, keys);
+    },
+  },
+  {
+    id: 'F12',
+    title: 'the messages of earlier transactions neither lock a key nor end a later one',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, c: 4 },
+    seeds: LONG_RUN,
+    lookAt: 'how does a shard know which attempt a message belongs to, and that this one is over?',
+    run(cluster) {
+      shardWorkload(cluster).join('p', 'q');
+      const keys = (['nothing', 'moves'] as const).flatMap((meanwhile, round) =>
+        repeatOldMessages(cluster, meanwhile, round),
+      );
+      finishTransactions(cluster, keys);
+    },
+  },
+  {
+    id: 'F13',
+    title:
+      'a reader misses nothing that came before what it sees, or was acknowledged before it began',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, c: 4 },
+    seeds: seedsFor(WRITERS),
+    lookAt: 'a key was read at a late time, and then written: how does that write get a later one?',
+    run(cluster) {
+      const { c1, c2, c3 } = cluster.ids;
+      const txns = transactionWorkload(cluster);
+      const [ahead, , behind] = fourKeys(cluster);
+      shardWorkload(cluster).join('p', 'q');
+      settleOwners(cluster);
+      offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
+      for (const client of [c1, c2, c3]) txns.transactAndWait(client, [get(ahead), get(behind)]);
+      // The read of `ahead` is early, and that of `behind` comes after both writes.
+      cluster.filter(({ from, to }) => (from === c3 && groupOf(to) === 'q' ? 'drop' : undefined));
+      cluster.note(`the clocks of p are ahead, and what ${c3} sends to q is lost for a while`);
+      txns.transact(c3, [get(ahead), get(behind)]);
+      cluster.run(20);
+      if (caseOf(cluster, WRITERS) === 'transaction')
+        txns.transactAndWait(c1, [txns.append(ahead), get(behind)]);
+      else for (const step of [txns.append(ahead), get(behind)]) txns.invokePlainAndWait(c1, step);
+      txns.invokePlainAndWait(c2, txns.append(behind));
+      cluster.filter(undefined);
+      txns.settle();
+      txns.expectSerializable();
+      snapshotAfterCommit(cluster, { ahead, behind });
+      finishTransactions(cluster);
+    },
+  },
+  {
+    id: 'F14',
+    title:
+      'under any mix of faults, moves and jumps of clocks, one order explains all transactions',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
+    ...shardSwarm({ kinds: TRANSACTING }),
+  },
+];

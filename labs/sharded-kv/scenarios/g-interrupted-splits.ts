@@ -1,0 +1,84 @@
+/** Part G, continued: splits at awkward moments and keys, and the swarm. */
+
+import type { Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { crashAll, restartAll } from '../../kit/faults.ts';
+import { SPLITTING } from '../checks/envelope.ts';
+import {
+  CLIENT_COUNT,
+  interruptTransaction,
+  repeatOldMessages,
+} from '../checks/interrupted-transactions.ts';
+import { STEPS } from '../checks/interruptions.ts';
+import { nodesOf, observedState } from '../checks/observed-state.ts';
+import { LONG_RUN, SWARM } from '../checks/seeds.ts';
+import { shardSwarm } from '../checks/swarm.ts';
+import { finishTransactions } from '../checks/transaction-checks.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { shardWorkload } from '../checks/workload.ts';
+import { shardIn } from '../contract.ts';
+
+const SIDES = ['q', 'p'] as const;
+
+/** Keys of shard 0. A locale, or an order that reads numbers, would sort them differently. */
+const SORTED_KEYS = ['2', 'Z', 'd10', 'd5', 'd50', 'dZ', 'd_', 'da', 'dz', 'dé', 'n', 'x'];
+
+export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
+  {
+    id: 'G8',
+    title:
+      'a split at any step of a commit leaves each lock with its key, and the record in one half',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, r: 3, c: CLIENT_COUNT },
+    seeds: seedsFor(SIDES),
+    lookAt: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
+    run(cluster) {
+      const split = { kind: 'split', of: caseOf(cluster, SIDES) } as const;
+      shardWorkload(cluster).join('p', 'q', 'r');
+      const keys = STEPS.flatMap((step) => interruptTransaction(cluster, split, step));
+      keys.push(...repeatOldMessages(cluster, 'split', STEPS.length + 1));
+      finishTransactions(cluster, keys);
+    },
+  },
+  {
+    id: 'G9',
+    title: 'a shard can be split at any key, before it has an owner, and while it is on its way',
+    points: 1,
+    nodes: { k: 3, p: 3, q: 3, c: 2 },
+    seeds: LONG_RUN,
+    lookAt: 'which keys does a split take, and what does it do to a shard that is not there yet?',
+    run(cluster) {
+      const { c2 } = cluster.ids;
+      const workload = shardWorkload(cluster);
+      const splitAt = (at: string) =>
+        workload.split(shardIn(observedState(cluster).latestConfig, at), at);
+      const fill = () => {
+        for (const key of SORTED_KEYS) workload.appendAndWait(c2, key);
+      };
+      splitAt('n');
+      workload.join('p', 'q');
+      workload.ensureOwner('da', 'p');
+      fill();
+      // When this group comes back, it finds a move and two splits, of which the second is in a half.
+      const down = nodesOf(cluster, caseOf(cluster, SIDES));
+      crashAll(cluster, down);
+      workload.move(0, 'q');
+      splitAt('d5');
+      splitAt('da');
+      cluster.run(300);
+      restartAll(cluster, down);
+      workload.expectSettled();
+      fill();
+      workload.ensureOwner('da', 'p');
+      workload.finish();
+    },
+  },
+  {
+    id: 'G10',
+    title: 'under any mix of faults, moves and splits, every promise of the contract holds',
+    points: 1,
+    seeds: SWARM,
+    lookAt: 'in which shard was the key in each configuration, and which log had it then?',
+    ...shardSwarm({ kinds: SPLITTING, mustBeTidy: true }),
+  },
+];
