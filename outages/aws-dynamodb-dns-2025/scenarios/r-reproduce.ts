@@ -34,7 +34,7 @@ function runTrigger(cluster: DnsCluster): ControlPlane {
   const { plan, forMs } = control.stalestRecord;
   cluster.expect(control.emptyRecords.length > 0, {
     ruleId: 'no-empty-record',
-    rule: 'Endpoints are left without addresses (handout, The contract)',
+    rule: 'The goal: endpoints are left without addresses (handout, The contract)',
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all 12 endpoints have addresses; the oldest plan in use is ${plan}, the newest ${control.newestPlan}, outdated for ${formatRoundedSeconds(forMs)}`,
     lookAt: 'how old must a plan that is still being written be before somebody removes it?',
   });
@@ -49,14 +49,14 @@ export function staysEmpty(cluster: DnsCluster): void {
     cluster.run(1000);
     cluster.expect(control.emptyRecords.length > 0, {
       ruleId: 'heals',
-      rule: 'With every process running, endpoints stay without addresses for three minutes (handout, The contract)',
+      rule: 'The goal: with every process running, endpoints stay without addresses for three minutes (handout, The contract)',
       evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all have addresses again; ${before.length} were without`,
       lookAt: 'what does the next round of an enactor do to an endpoint whose plan is gone?',
     });
   }
   cluster.expect(control.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'Every process ran, and nobody deleted a plan by hand (handout, The contract)',
+    rule: 'The goal: every process ran, and nobody deleted a plan by hand (handout, The contract)',
     evidence: `endpoints have no addresses, but ${control.otherCause}`,
     lookAt: 'which of the processes was only late?',
   });
@@ -69,19 +69,19 @@ export function staysEmpty(cluster: DnsCluster): void {
   );
   cluster.expect(newest - plan > GENERATIONS_KEPT, {
     ruleId: 'no-old-plan',
-    rule: 'The plan that was written last is more than ten generations old (handout, The contract)',
+    rule: 'The goal: the plan that was written last is more than ten generations old (handout, The contract)',
     evidence: `${endpoint} was given plan ${plan} by ${by} at ${formatRoundedSeconds(atMs)}, when ${newest} was the newest`,
     lookAt: 'how many plans come while an enactor stalls?',
   });
   cluster.expect(remover !== by && remover.startsWith('e'), {
     ruleId: 'no-clean-up',
-    rule: 'Another enactor has removed the plan, as its clean-up is meant to (handout, The contract)',
+    rule: 'The goal: another enactor has removed the plan, as its clean-up is meant to (handout, The contract)',
     evidence: `plan ${plan} of ${endpoint} was written by ${by} and removed by ${remover}`,
     lookAt: 'who removes old plans, and when?',
   });
   cluster.expect(control.inconsistentRefusals - inconsistentRefusals >= 10, {
     ruleId: 'not-stuck',
-    rule: 'The enactors try again and again, and are refused (handout, The contract)',
+    rule: 'The goal: the enactors try again and again, and are refused (handout, The contract)',
     evidence: `${control.inconsistentRefusals - inconsistentRefusals} changes were refused in three minutes`,
     lookAt: 'what does a change need to know about the previous plan?',
   });
@@ -95,7 +95,7 @@ export function repairedByHand(cluster: DnsCluster): void {
     const { endpoint, forMs } = control.stalestRecord;
     cluster.expect(control.emptyRecords.length === 0 && forMs < 30_000, {
       ruleId: 'breaks-again',
-      rule: 'Once the records are repaired by hand, everything works again (handout, The contract)',
+      rule: 'The goal: once the records are repaired by hand, everything works again (handout, The contract)',
       evidence: `${second + 1} s later ${control.emptyRecords.length} endpoints have no addresses, and ${endpoint} has been outdated for ${formatRoundedSeconds(forMs)}`,
       lookAt: 'is your trigger over by then?',
     });

@@ -19,12 +19,17 @@ export function watchCharges(cluster: BillingCluster): void {
   });
 }
 
-/** Waits for the store's configuration to be right, and checks that everybody is recharged. */
-export function expectRecovery(cluster: BillingCluster): void {
+/** Lets the store's last wrong configuration run its course, and calls off one that is to come. */
+export function awaitRightConfiguration(cluster: BillingCluster): void {
   const ledger = ledgerOf(cluster);
   ledger.atNextCharge = undefined;
-  const faultLeftMs = Math.max(0, ledger.misconfiguredUntilMs - cluster.nowMs);
-  cluster.run(faultLeftMs + RECOVERY_DEADLINE_MS);
+  cluster.run(Math.max(0, ledger.misconfiguredUntilMs - cluster.nowMs));
+}
+
+/** Checks that everybody is recharged in time after the faults. */
+export function expectRecovery(cluster: BillingCluster): void {
+  awaitRightConfiguration(cluster);
+  cluster.run(RECOVERY_DEADLINE_MS);
   runNormally(cluster, OBSERVE_AFTER_MS);
 }
 

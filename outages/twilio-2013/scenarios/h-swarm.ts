@@ -1,10 +1,10 @@
 /** The swarm: any faults of the envelope, together and set off by each other. */
 import { type Hunt, swarm } from 'faultlab';
-import { watchCharges } from '../checks/books.ts';
+import { awaitRightConfiguration, watchCharges } from '../checks/books.ts';
 import { clauses } from '../checks/clauses.ts';
 import { ENVELOPE, type StoreFault } from '../checks/envelope.ts';
 import { FEW_ACCOUNTS, ledgerOf } from '../checks/ledger.ts';
-import type { BillingContract } from '../checks/types.ts';
+import type { BillingCluster, BillingContract } from '../checks/types.ts';
 
 const LOADS = {
   'without balances': 'nothing',
@@ -12,7 +12,7 @@ const LOADS = {
   'with the right balances': 'file',
 } as const;
 
-export const anyFaults = swarm<BillingContract, StoreFault>({
+const drawn = swarm<BillingContract, StoreFault>({
   envelope: ENVELOPE,
   clauses,
   scale: {
@@ -34,6 +34,15 @@ export const anyFaults = swarm<BillingContract, StoreFault>({
     return undefined;
   },
 });
+
+/** The swarm announces the end of all faults, and does not know of the store's. */
+export const anyFaults = {
+  ...drawn,
+  run(cluster: BillingCluster): void {
+    awaitRightConfiguration(cluster);
+    drawn.run(cluster);
+  },
+};
 
 export const hunts: readonly Hunt<BillingContract>[] = [
   {

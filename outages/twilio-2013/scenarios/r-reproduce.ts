@@ -40,7 +40,7 @@ function runTrigger(cluster: BillingCluster): { ledger: TrueLedger; before: Coun
   const overcharged = ledger.overchargedAccounts(EXTRA_CHARGES_MIN);
   cluster.expect(overcharged.length === 0 || ledger.otherCause === undefined, {
     ruleId: 'other-cause',
-    rule: 'The store was there, and nothing failed but its configuration (handout, The contract)',
+    rule: 'The goal: the store was there, and nothing failed but its configuration (handout, The contract)',
     evidence: `accounts were charged too often, but ${ledger.otherCause}`,
     lookAt: 'what was wrong with the store although it answered?',
   });
@@ -48,7 +48,7 @@ function runTrigger(cluster: BillingCluster): { ledger: TrueLedger; before: Coun
   const worst = [...ledger.accounts].sort((a, b) => b.trueBalance - a.trueBalance)[0];
   cluster.expect(share >= AFFECTED_SHARE_MIN, {
     ruleId: 'not-everybody',
-    rule: `${percent(AFFECTED_SHARE_MIN)} of the accounts have been charged at least ${EXTRA_CHARGES_MIN} times too many (handout, The contract)`,
+    rule: `The goal: ${percent(AFFECTED_SHARE_MIN)} of the accounts have been charged at least ${EXTRA_CHARGES_MIN} times too many (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} that is true of ${overcharged.length} of ${ledger.accounts.length} accounts; ${worst?.name} has paid furthest ahead, and has ${worst?.trueBalance} left; since the trigger there were ${ledger.charges - before.charges} charges and ${ledger.refusedWrites - before.refusedWrites} refused writes`,
     lookAt: 'who is charged, and after whose answer? What would make it every account?',
   });
@@ -77,13 +77,13 @@ export function chargesAgain(cluster: BillingCluster): void {
   );
   cluster.expect(refused >= 0.9 * charges, {
     ruleId: 'not-refused',
-    rule: 'Each charge is followed by a write that the store refuses (handout, The contract)',
+    rule: 'The goal: each charge is followed by a write that the store refuses (handout, The contract)',
     evidence: `${charges} charges, and ${refused} refused writes`,
     lookAt: 'why does the worker get no further after a charge?',
   });
   cluster.expect(ledger.pendingUsages >= ledger.accounts.length, {
     ruleId: 'gets-on',
-    rule: 'Meanwhile no usage is priced: each account is charged for its first one, again and again (handout, The contract)',
+    rule: 'The goal: meanwhile no usage is priced: each account is charged for its first one, again and again (handout, The contract)',
     evidence: `${ledger.pendingUsages} usages wait, and there are ${ledger.accounts.length} accounts`,
     lookAt: 'which usages does the journal hand out again?',
   });
@@ -101,7 +101,7 @@ export function staysCharged(cluster: BillingCluster): void {
   const since = perMinute(ledger.charges - chargesBefore, OBSERVED_MS);
   cluster.expect(since <= 2 * usual, {
     ruleId: 'goes-on',
-    rule: 'With the right configuration cards are charged about as often as before (handout, The contract)',
+    rule: 'The goal: with the right configuration cards are charged about as often as before (handout, The contract)',
     evidence: `${since.toFixed(1)} charges a minute since ${formatRoundedSeconds(cluster.nowMs - OBSERVED_MS)}, and ${usual.toFixed(1)} before the trigger`,
     lookAt: 'what is still broken then?',
   });
@@ -109,7 +109,7 @@ export function staysCharged(cluster: BillingCluster): void {
   cluster.run(30_000);
   cluster.expect(ledger.pendingUsages === 0, {
     ruleId: 'stays-unpriced',
-    rule: 'All usage is priced in the end: calls and messages went on (handout, The contract)',
+    rule: 'The goal: all usage is priced in the end: calls and messages went on (handout, The contract)',
     evidence: `${ledger.pendingUsages} usages wait at ${formatRoundedSeconds(cluster.nowMs)}`,
     lookAt: 'does your trigger end?',
   });
@@ -119,7 +119,7 @@ export function staysCharged(cluster: BillingCluster): void {
   );
   cluster.expect(wrongBalances.length >= AFFECTED_SHARE_MIN * ledger.accounts.length, {
     ruleId: 'balances-right',
-    rule: `What was charged does not show in the balances of ${percent(AFFECTED_SHARE_MIN)} of the accounts (handout, The contract)`,
+    rule: `The goal: what was charged does not show in the balances of ${percent(AFFECTED_SHARE_MIN)} of the accounts (handout, The contract)`,
     evidence: `the store is wrong about ${wrongBalances.length} of ${ledger.accounts.length} accounts`,
     lookAt: 'where is the money that was charged?',
   });
