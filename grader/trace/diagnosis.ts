@@ -54,13 +54,25 @@ export function explainFinding(
   const { finding, trace } = run;
   const names = new Set(trace.flatMap(({ node }) => node ?? []));
   const nodes = [...new Set(nodesMentionedIn(finding.evidence, names))];
-  const about = { nodes, keys: [], operations: [], sinceMs: 0, storyFromMs: 0, atMs: finding.atMs, ...run.about };
+  const about = {
+    nodes,
+    keys: [],
+    operations: [],
+    sinceMs: 0,
+    storyFromMs: 0,
+    atMs: finding.atMs,
+    ...run.about,
+  };
   // The trace of a runaway is long, and no single step caused it.
   const diagnosis =
     finding.kind === 'runaway' ? undefined : tryDiagnose(diagnose, { ...run, about });
   const hasDiagnosis = diagnosis !== undefined && diagnosis.moments.length > 0;
   const lookAt = diagnosis?.lookAt ?? finding.lookAt;
-  const story = storyOf(trace, { ...finding, atMs: about.atMs }, { hasDiagnosis, fromMs: about.storyFromMs });
+  const story = storyOf(
+    trace,
+    { ...finding, atMs: about.atMs },
+    { hasDiagnosis, fromMs: about.storyFromMs },
+  );
   if (!hasDiagnosis) return { ...finding, story, lookAt };
   const picture = [
     ...(finding.picture ? [...finding.picture, ''] : []),

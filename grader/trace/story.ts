@@ -82,7 +82,11 @@ export function storyOf(
     (REPLACEABLE_KINDS.has(kind) && annotatedTimesMs.has(atMs)) ||
     (kind === 'emit' && (isAboutClients || (isLarge && highlightedNodes.size === 0)));
   const selected = records.filter(
-    (record) => record.atMs >= fromMs && record.atMs <= endMs && isRelevant(record, inEvidence) && !isRedundant(record),
+    (record) =>
+      record.atMs >= fromMs &&
+      record.atMs <= endMs &&
+      isRelevant(record, inEvidence) &&
+      !isRedundant(record),
   );
   const events = hasManyNodes
     ? selected.map((record, i) => ({ record, merged: [], i }))

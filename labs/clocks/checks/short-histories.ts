@@ -5,10 +5,10 @@
 
 import { type NodeId, type NodeIds, planned } from 'faultlab';
 import { allHistories, type ShortHistory, shareOfSeed } from '../../kit/short-histories.ts';
+import { LOGICAL_MAX } from '../contract.ts';
 import { HOUR_MS, MAX_OFFSET_MS } from './limits.ts';
 import type { ClocksCluster } from './types.ts';
 import { compareAll, eventsOf, send, sortEverywhere, tick, tickAll } from './workload.ts';
-import { LOGICAL_MAX } from '../contract.ts';
 
 const NODE_COUNT = 60;
 /** A history is over within this time. */

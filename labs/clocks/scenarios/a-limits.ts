@@ -5,10 +5,10 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { FREE_MUTEX_MS, RECOVERY_MS, VERY_LONG_MS } from '../checks/limits.ts';
 import { mutexWorkload } from '../checks/mutex-workload.ts';
 import { SWARM } from '../checks/seeds.ts';
+import { allClockHistories } from '../checks/short-histories.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { restoreLink, slowLink } from '../checks/workload.ts';
 import { mutexSwarm } from './h-swarm.ts';
-import { allClockHistories } from '../checks/short-histories.ts';
 
 /** The others ask one by one. The holder has heard them all when it releases, and asks again at once. */
 function askAgainAtOnce(cluster: ClocksCluster): void {

@@ -5,10 +5,10 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { broadcastWorkload } from '../checks/broadcast-workload.ts';
 import { DELIVERY_MS, RECOVERY_MS, VERY_LONG_MS } from '../checks/limits.ts';
 import { SWARM } from '../checks/seeds.ts';
+import { allClockHistories } from '../checks/short-histories.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { randomTexts, slowLink } from '../checks/workload.ts';
 import { broadcastSwarm } from './h-swarm.ts';
-import { allClockHistories } from '../checks/short-histories.ts';
 
 const ODD_TEXTS = ['yes', 'yes', '', '', '__proto__', 'null', '0', 'a:b|c,d "e"\n', ' é🙂 ', 'yes'];
 

@@ -5,6 +5,7 @@
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { MAX_OFFSET_MS } from '../checks/limits.ts';
 import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { allArrivals } from '../checks/short-histories.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
   drainMessages,
@@ -18,7 +19,6 @@ import {
 } from '../checks/workload.ts';
 import { LOGICAL_MAX } from '../contract.ts';
 import { hlcSwarm } from './h-swarm.ts';
-import { allArrivals } from '../checks/short-histories.ts';
 
 /** Counts the messages that were refused. */
 function refusals(cluster: ClocksCluster): { count: number } {
