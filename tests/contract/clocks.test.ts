@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('clocks');
+await contract('clocks', { isCostly: true });

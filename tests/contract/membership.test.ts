@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('membership');
+await contract('membership', { isCostly: true });
