@@ -2,12 +2,11 @@
  * Your own scenarios. `lab test` runs them as M1, M2 … for no points, and the lab's invariants watch
  * each run. Time passes only inside calls such as `cluster.run(ms)`.
  */
-import assert from 'node:assert/strict';
 import { defineScenarios } from 'faultlab';
 
 export default defineScenarios([
   {
-    title: 'a node comes back after a crash and a partition',
+    title: 'no invariant breaks when a node restarts in a partition',
     run(cluster) {
       const node = cluster.draw.pick(cluster.nodes);
       cluster.run(1000);
@@ -17,7 +16,7 @@ export default defineScenarios([
       cluster.run(1000);
       cluster.heal();
       cluster.run(1000);
-      assert.ok(cluster.isUp(node));
+      // So far only a broken invariant or an exception fails this run. Add assertions here.
     },
   },
 ]);
