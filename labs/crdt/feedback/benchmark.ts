@@ -1,5 +1,6 @@
 /** What it costs to spread an operation to 16 nodes by gossip. */
 import type { Benchmark } from 'faultlab';
+import { awaitOperation } from '../../kit/benchmarks.ts';
 import type { CrdtContract } from '../checks/types.ts';
 import { SPREAD_MS } from '../contract.ts';
 
@@ -11,7 +12,7 @@ export const benchmark: Benchmark<CrdtContract> = {
     const waiting = new Set(cluster.nodes);
     cluster.onEmit((node, _name, operation) => operation === `op${i}` && waiting.delete(node));
     cluster.invoke(cluster.draw.pick(cluster.nodes), 'publish', `op${i}`);
-    cluster.runUntil(() => waiting.size === 0, SPREAD_MS);
+    awaitOperation(cluster, () => waiting.size === 0, SPREAD_MS);
   },
   reference: { messages: 101, fsyncs: 0, latencyMs: 592 },
 };

@@ -1,5 +1,6 @@
 /** What it costs until all of ten members regard a crashed one as dead. */
 import type { Benchmark } from 'faultlab';
+import { awaitOperation } from '../../kit/benchmarks.ts';
 import type { MembershipContract } from '../checks/types.ts';
 import { AGREE_MS } from '../contract.ts';
 
@@ -15,7 +16,7 @@ export const benchmark: Benchmark<MembershipContract> = {
       if (name === 'view' && view.of === crashed && view.state === 'dead') unaware.delete(node);
     });
     cluster.crash(crashed);
-    cluster.runUntil(() => unaware.size === 0, AGREE_MS);
+    awaitOperation(cluster, () => unaware.size === 0, AGREE_MS);
   },
   reference: { messages: 365, fsyncs: 0, latencyMs: 6794 },
 };

@@ -1,5 +1,6 @@
 /** What it costs to choose a command with five acceptors and three replicas. */
 import type { Benchmark } from 'faultlab';
+import { awaitOperation } from '../../kit/benchmarks.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import { replicasIn } from '../contract.ts';
 
@@ -7,7 +8,7 @@ const WAIT_MS = 10_000;
 
 function awaitLeader(cluster: PaxosCluster): string {
   const find = () => replicasIn(cluster.nodes).find((id) => cluster.inspect(id)?.role === 'leader');
-  cluster.runUntil(() => find() !== undefined, WAIT_MS);
+  awaitOperation(cluster, () => find() !== undefined, WAIT_MS);
   return find() ?? cluster.ids.r1;
 }
 
@@ -25,7 +26,7 @@ export const benchmark: Benchmark<PaxosContract> = {
   operate(cluster, i) {
     const applied = appliedValues(cluster);
     cluster.invoke(awaitLeader(cluster), 'propose', `command${i}`);
-    cluster.runUntil(() => applied.has(`command${i}`), WAIT_MS);
+    awaitOperation(cluster, () => applied.has(`command${i}`), WAIT_MS);
   },
   fault: { text: 'the leader crashes', inject: (cluster) => cluster.crash(awaitLeader(cluster)) },
   reference: { messages: 10.4, fsyncs: 12.5, latencyMs: 6.4, recoveryMs: 372 },
