@@ -27,7 +27,7 @@ describe('a new lab in the course', LONG, () => {
     await run('npx', ['biome', 'ci', 'labs/two-phase', 'solutions/two-phase', 'tests/contract'], {
       cwd: copy(),
     });
-    await run('npx', ['tsc', '--noEmit'], { cwd: copy() });
+    await run('node', ['node_modules/typescript/bin/tsc', '--noEmit'], { cwd: copy() });
     await run('npx', ['vitest', 'run', 'tests/repo/layout', '-t', 'two-phase'], { cwd: copy() });
   });
 
