@@ -24,7 +24,41 @@ import { isStale } from '../bin/stale.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const out = join(root, 'dist');
-const EXECA = join(out, 'vendor', 'execa.js');
+
+/**
+ * Libraries that are bundled to `dist/vendor/`, because as dependencies they would add 30 packages
+ * and 8 MB to each installation. `exports` names what is used of each of a library's modules, and
+ * `imports` in package.json maps `#name` to its bundle.
+ */
+const VENDORED = [
+  { name: 'execa', exports: { execa: '{ execa, execaSync }' } },
+  {
+    name: 'hono',
+    exports: {
+      hono: '{ Hono }',
+      'hono/body-limit': '{ bodyLimit }',
+      'hono/streaming': '{ stream, streamSSE }',
+      '@hono/node-server': '{ getRequestListener }',
+    },
+  },
+  { name: 'markdown-it', exports: { 'markdown-it': '{ default }' } },
+  {
+    name: 'preact',
+    isForBrowser: true,
+    exports: {
+      preact: '*',
+      'preact/hooks': '*',
+      'preact/jsx-runtime': '*',
+      '@preact/signals': '*',
+    },
+  },
+];
+const vendorFile = (name) => join(out, 'vendor', `${name}.js`);
+const VENDOR_ALIASES = Object.fromEntries(
+  VENDORED.filter(({ isForBrowser }) => !isForBrowser).flatMap(({ name, exports }) =>
+    Object.keys(exports).map((module) => [module, `#${name}`]),
+  ),
+);
 
 /** The public entry points. `exports` in package.json names the compiled form of each. */
 const API = [
@@ -63,8 +97,12 @@ export async function build() {
     platform: 'node',
     target: 'node20',
     packages: 'external',
-    alias: { faultlab: './grader/index.ts', 'faultlab/node': './grader/node.ts', execa: '#execa' },
-    external: ['#execa'],
+    alias: {
+      faultlab: './grader/index.ts',
+      'faultlab/node': './grader/node.ts',
+      ...VENDOR_ALIASES,
+    },
+    external: Object.values(VENDOR_ALIASES),
     write: false,
     logLevel: 'silent',
   };
@@ -102,8 +140,11 @@ export async function build() {
   ]);
   const outputFiles = built.flatMap((result) => result.outputFiles);
   for (const { path, contents } of outputFiles) put(path, Buffer.from(contents));
-  await bundleExeca();
-  const kept = new Set([EXECA, ...outputFiles.map(({ path }) => path)]);
+  await bundleVendored();
+  const kept = new Set([
+    ...VENDORED.map(({ name }) => vendorFile(name)),
+    ...outputFiles.map(({ path }) => path),
+  ]);
   for (const entry of readdirSync(out, { withFileTypes: true, recursive: true })) {
     const path = join(entry.parentPath, entry.name);
     if (entry.isFile() && /\.js(\.map)?$/.test(path) && !kept.has(path)) rmSync(path);
@@ -123,36 +164,17 @@ export async function build() {
 }
 
 /**
- * Bundles execa, with the licences of all that it contains: as a dependency it would add 23
- * packages to each installation. A checkout without development packages keeps the last bundle, or
- * gets one that says what is missing.
+ * Bundles the libraries, with the licences of all that they contain. A checkout without development
+ * packages keeps the last bundles, or gets ones that say what is missing.
  */
-async function bundleExeca() {
-  const names = 'execa, execaSync';
-  if (!existsSync(join(root, 'node_modules', 'execa'))) {
-    const error =
-      'labs on real servers need the development packages: run npm ci without --omit=dev';
-    const stub = `const execa = () => { throw new Error('${error}'); }, execaSync = execa;`;
-    if (!existsSync(EXECA)) put(EXECA, Buffer.from(`${stub}\nexport { ${names} };\n`));
+async function bundleVendored() {
+  if (!VENDORED.every(({ name }) => existsSync(join(root, 'node_modules', name)))) {
+    for (const library of VENDORED)
+      if (!existsSync(vendorFile(library.name))) put(vendorFile(library.name), stubOf(library));
     return;
   }
-  const { outputFiles, metafile } = await bundle({
-    absWorkingDir: root,
-    stdin: { contents: `export { ${names} } from 'execa';`, resolveDir: root },
-    // cross-spawn is CommonJS.
-    banner: {
-      js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
-    },
-    bundle: true,
-    minify: true,
-    lineLimit: 1000,
-    format: 'esm',
-    platform: 'node',
-    metafile: true,
-    write: false,
-  });
-  put(EXECA, Buffer.from(outputFiles[0].contents));
-  const packages = Object.keys(metafile.inputs).flatMap(
+  const inputs = (await Promise.all(VENDORED.map(bundleLibrary))).flat();
+  const packages = inputs.flatMap(
     (path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [],
   );
   const licences = [...new Set(packages)].sort().map((folder) => {
@@ -160,6 +182,39 @@ async function bundleExeca() {
     return `${folder.replace(/^.*node_modules\//, '')}\n\n${readFileSync(join(root, folder, file), 'utf8')}`;
   });
   put(join(out, 'vendor', 'LICENSES.txt'), Buffer.from(licences.join('\n\n')));
+}
+
+/** Returns the paths of the files that went into the bundle. */
+async function bundleLibrary({ name, exports, isForBrowser }) {
+  const lines = Object.entries(exports).map(
+    ([module, names]) => `export ${names} from '${module}';`,
+  );
+  // Some of the packages are CommonJS.
+  const defineRequire =
+    "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
+  const { outputFiles, metafile } = await bundle({
+    absWorkingDir: root,
+    stdin: { contents: lines.join('\n'), resolveDir: root },
+    ...(isForBrowser
+      ? { platform: 'browser' }
+      : { platform: 'node', banner: { js: defineRequire } }),
+    bundle: true,
+    minify: true,
+    lineLimit: 1000,
+    format: 'esm',
+    metafile: true,
+    write: false,
+  });
+  put(vendorFile(name), Buffer.from(outputFiles[0].contents));
+  return Object.keys(metafile.inputs);
+}
+
+/** A module with the library's exports, each of which throws when it is called. */
+function stubOf({ name, exports }) {
+  const error = `this needs the development package ${name}: run npm ci without --omit=dev`;
+  const names = Object.values(exports).flatMap((list) => list.match(/\w+/g) ?? []);
+  const list = names.map((each) => `missing as ${each}`).join(', ');
+  return Buffer.from(`function missing() { throw new Error('${error}'); }\nexport { ${list} };\n`);
 }
 
 /** Stores the declarations and the help, so that `--help` and usage errors load no command. */

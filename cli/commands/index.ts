@@ -11,6 +11,7 @@ export const commands = {
   list: () => import('./list.ts'),
   start: () => import('./start.ts'),
   test: () => import('./test.ts'),
+  open: () => import('./open.ts'),
   hunt: () => import('./hunt.ts'),
   replay: () => import('./replay.ts'),
   view: () => import('./view.ts'),

@@ -8,11 +8,10 @@ import { solutionFolder } from '../../grader/os/paths.ts';
 import { installedIn } from '../../grader/os/root.ts';
 import { defineCommand } from '../command.ts';
 import { entryLines, type Ui } from '../terminal/ui.ts';
-import { writeLaunchFile, writeTypeSettings } from '../workspace/editor.ts';
+import { beginLab } from '../workspace/begin.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
 import { handoutFile, handoutOf, ROOT } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
-import { changeState, labState } from '../workspace/state.ts';
 import { todosIn } from '../workspace/todos.ts';
 import { displayPath, findWorkspace, startLab, workFolder } from '../workspace/workspace.ts';
 
@@ -56,13 +55,7 @@ export const command = defineCommand({
     const lab = await findLab(slug).load();
     const root = findWorkspace();
     if (scenarios) return startScenarios(ui, root, lab);
-    const { created, existing } = startLab(root, lab);
-    writeLaunchFile(root);
-    writeTypeSettings(root, ['work']);
-    changeState(root, (state) => {
-      state.last = slug;
-      labState(state, slug).startedAt ??= new Date().toISOString();
-    });
+    const { created, existing } = beginLab(root, lab);
     const folder = workFolder(root, slug);
     ui.out(ui.style.colours.bold(lab.title));
     if (created.length > 0) ui.out(...entryLines('new', created.join(', ')));

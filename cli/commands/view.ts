@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
-import { chooseRun, labAndScenario, RUN_OPTIONS, replayChosen } from '../runs/choose-run.ts';
-import { pageFile, writePage } from '../runs/page.ts';
+import { chooseRun, labAndScenario, RUN_OPTIONS } from '../runs/choose-run.ts';
+import { pageFile, pageOptionsOf, writePage } from '../runs/page.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
@@ -25,20 +25,13 @@ export const command = defineCommand({
   async run(ui, { lab: first, scenario: second, ...options }) {
     const { slug, id } = labAndScenario(first, second);
     const run = await chooseRun(slug, id, { ...options, shrunk: options.whole !== true });
-    const { lab, scenario, shrunk } = run;
+    const { scenario } = run;
     const { seed } = run.options;
     try {
-      const replay = await replayChosen(run);
+      const page = await pageOptionsOf(ui, run);
+      const { replay } = page;
       const file = resolve(options.out ?? pageFile(slug, scenario.id, seed));
-      await writePage(file, {
-        replay,
-        statePicture: lab.statePicture?.(),
-        title: scenario.title,
-        lab: lab.title,
-        scenario: scenario.id,
-        command: `${ui.command} ${run.command}`,
-        ...(shrunk === undefined ? {} : { shrunk: shrunk.description }),
-      });
+      await writePage(file, page);
       const { verdict } = replay.result;
       ui.out(
         `${verdict} with seed ${seed}, ${replay.trace.length} events`,

@@ -2,6 +2,8 @@
  * Prints a hint and records that it was read. The hint on the broken rule comes before the stages
  * of the scenario.
  */
+
+import { hintAt, hintsOf, nextHint } from '../../grader/lab/hints.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { detailLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -12,7 +14,6 @@ import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { rememberedReferences, requireScenario } from '../workspace/select.ts';
 import { changeState, labState, readState } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
-import { hintAt, hintsOf, nextHint } from './hints.ts';
 import { describeStubs } from './stubs.ts';
 
 /** `stage` defaults to the next unread one, and `scenario` to the one that failed last. */

@@ -30,7 +30,7 @@ export interface TestRequest {
 }
 
 /** Types are checked beside the grading. A slow compiler must not hold up the result. */
-const TYPE_CHECK_WAIT_MS = 1500;
+export const TYPE_CHECK_WAIT_MS = 1500;
 /** `--verbose` shows only so many failures in full, because later ones are often the same bug. */
 const VERBOSE_FAILURES_MAX = 3;
 

@@ -2,11 +2,27 @@
 import { join } from 'node:path';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { buildRunPage, type RunPageOptions } from '../../grader/viewer/run/page.ts';
+import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
+import { type ChosenRun, replayChosen } from './choose-run.ts';
 
 /** Where the page of a run is written by default. */
 export function pageFile(slug: string, scenario: string, seed: number): string {
   return join(findWorkspace(), '.lab', 'view', `${slug}-${scenario}-${seed}.html`);
+}
+
+/** Replays a run for its page. @throws {SubmissionProblems} when it does not build */
+export async function pageOptionsOf(ui: Ui, run: ChosenRun): Promise<RunPageOptions> {
+  const { lab, scenario, shrunk } = run;
+  return {
+    replay: await replayChosen(run),
+    statePicture: lab.statePicture?.(),
+    title: scenario.title,
+    lab: lab.title,
+    scenario: scenario.id,
+    command: `${ui.command} ${run.command}`,
+    shrunk: shrunk?.description,
+  };
 }
 
 export async function writePage(file: string, options: RunPageOptions): Promise<void> {

@@ -38,7 +38,7 @@ function describeLosses({ lost, lastLostCount = 0 }: WriteStats): string {
   return losses.map(({ node, count }) => `${count} LOST on ${node}`).join(', ') || 'none lost';
 }
 
-function formatWriteStats(stats: WriteStats): string[] {
+export function formatWriteStats(stats: WriteStats): string[] {
   const { acknowledged, refused, unknown, longestGapMs, isWriting } = stats;
   const gap = `longest gap ${(longestGapMs / 1000).toFixed(1)} s`;
   const end = isWriting ? '' : '; the clients have finished';

@@ -45,7 +45,7 @@ export async function syllabusRows(root: string): Promise<SyllabusRow[]> {
 }
 
 /** A custom lab that fails to load is skipped, so that the others are still listed. */
-async function loadOrWarn({ slug, load }: CatalogEntry): Promise<Lab | undefined> {
+export async function loadOrWarn({ slug, load }: CatalogEntry): Promise<Lab | undefined> {
   try {
     return await load();
   } catch (error) {

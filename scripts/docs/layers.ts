@@ -25,6 +25,7 @@ export const GRADER_LAYERS = {
   viewer: 'the HTML pages of a run and of a specification',
   course: 'a whole class: rosters, deadlines, tables of marks',
   authoring: 'creates, checks and exports labs',
+  app: 'the course in a browser: what `lab open` serves and `lab site` writes',
   testing: 'test helpers',
 } as const;
 
@@ -39,5 +40,6 @@ export const CLI_LAYERS = {
   histories: '`lab check-history`, in a worker thread',
   tla: '`lab tla`: its worker thread, checkpoints, TLC',
   grading: '`lab test`: type errors, watch mode, the debugger, hints',
+  open: '`lab open`: the local server behind the application',
   commands: 'one file for each command, and the list of all',
 } as const;

@@ -5,8 +5,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { parseHints, ruleKey } from '../../cli/grading/hints.ts';
 import { course } from '../../grader/lab/catalog.ts';
+import { parseHints, ruleKey } from '../../grader/lab/hints.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
 
 const STAGES = ['1', '2', '3'];

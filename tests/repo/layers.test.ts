@@ -15,7 +15,7 @@ const TEST_CODE = /\.test\.ts$|\/testdata\/|\/tla\/testing\//;
 function importsBelow(folder: string): { from: string; to: string }[] {
   return readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
     .map((path) => posix.join(folder, path.replaceAll('\\', '/')))
-    .filter((path) => path.endsWith('.ts') && !TEST_CODE.test(path))
+    .filter((path) => /\.tsx?$/.test(path) && !TEST_CODE.test(path))
     .flatMap((from) =>
       [...readFileSync(join(ROOT, from), 'utf8').matchAll(IMPORT)].map(([, target = '']) => ({
         from,

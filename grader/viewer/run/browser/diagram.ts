@@ -6,7 +6,8 @@
 import { formatBareSeconds } from '../../../results/text.ts';
 import { type Attributes, appendSvg, createElement } from '../../shared/browser/dom.ts';
 import type { PageEvent } from '../data.ts';
-import type { Arrow, Band, ClientOperation, Rows } from './model.ts';
+import type { Layout } from './filters.ts';
+import type { Arrow, Band, ClientOperation } from './model.ts';
 import { rowTextOf } from './row-text.ts';
 import type { RunModel } from './run.ts';
 import { drawSymbol } from './symbols.ts';
@@ -21,18 +22,10 @@ const BAND_PX = 22;
 const GAP_MS = 100;
 const TERM_COLOURS = 6;
 
-export interface DiagramState {
-  readonly rows: Rows;
-  readonly arrows: readonly Arrow[];
-  readonly bands: readonly Band[];
-  readonly operations: readonly ClientOperation[];
-  /** The indices of the events that match the search. */
-  readonly matches: ReadonlySet<number>;
+export interface DiagramState extends Layout {
   /** By event index: 1 for the events that happened before the selected one. */
   readonly past: Uint8Array | undefined;
   readonly selected: number;
-  /** The lanes that are shown. All others are collapsed. */
-  readonly nodes: ReadonlySet<number>;
 }
 
 /** Routine events, which are drawn in a muted colour. */
@@ -49,7 +42,6 @@ export class Diagram {
   readonly #svg: SVGElement;
   readonly #spacer = createElement('div', 'spacer');
   readonly #laneHeaders: readonly HTMLElement[];
-  readonly #onScroll: () => void;
   #state: DiagramState | undefined;
   #xs: readonly number[] = [];
   #rightPx = 0;
@@ -57,24 +49,23 @@ export class Diagram {
   constructor(
     run: RunModel,
     laneHeaders: readonly HTMLElement[],
-    on: { choose: (event: number) => void; scroll: () => void },
+    on: { choose: (event: number) => void; scroll?: () => void },
   ) {
     this.#run = run;
     this.#laneHeaders = laneHeaders;
-    this.#onScroll = on.scroll;
     this.element = createElement(
-      'main',
+      'section',
       'diagram',
       createElement('div', 'lanes', ...laneHeaders),
       this.#spacer,
     );
     this.element.tabIndex = 0;
     this.element.setAttribute('aria-label', 'events of the run, one per row; arrow keys step');
-    this.#svg = appendSvg(this.element, 'svg', { role: 'img' });
+    this.#svg = appendSvg(this.element, 'svg', { 'aria-hidden': 'true' });
     this.element.addEventListener('scroll', () =>
       requestAnimationFrame(() => {
         this.#draw();
-        this.#onScroll();
+        on.scroll?.();
       }),
     );
     new ResizeObserver(() => this.#draw()).observe(this.element);

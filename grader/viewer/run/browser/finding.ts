@@ -19,7 +19,7 @@ export function findingView(data: RunPageData, goTo: (event: number) => void): H
     entry('Evidence', evidence);
     if (core.length > 0) card.append(coreChart(core, goTo));
     for (const block of closeUp) {
-      if (block.kind === 'drawing') card.append(createElement('pre', 'drawing', block.text));
+      if (block.kind === 'drawing') card.append(drawingView(block.text));
       else entry(block.title, timelineList(block.entries));
     }
     if (story.length > 0) entry('Story', storyList(story, goTo));
@@ -29,6 +29,13 @@ export function findingView(data: RunPageData, goTo: (event: number) => void): H
   if (shrunk !== undefined) entry('Shrunk', shrunk);
   entry('Replay', createElement('code', '', command), copyButton(command));
   return card;
+}
+
+/** A drawing may scroll sideways, so the keyboard must be able to reach it. */
+function drawingView(text: string): HTMLElement {
+  const view = createElement('pre', 'drawing', text);
+  view.tabIndex = 0;
+  return view;
 }
 
 /** Renders `Name (source): what must hold` with the name in bold. */
@@ -85,7 +92,11 @@ function coreChart(core: readonly PageOperation[], goTo: (event: number) => void
     30 + ((WIDTH_PX - 62) * times.indexOf(time)) / Math.max(1, times.length - 1);
   const height = clients.length * LANE_PX + 6;
   const figure = createElement('figure', 'core');
-  const svg = appendSvg(figure, 'svg', { viewBox: `0 0 ${WIDTH_PX} ${height}`, role: 'img' });
+  const svg = appendSvg(figure, 'svg', {
+    viewBox: `0 0 ${WIDTH_PX} ${height}`,
+    role: 'img',
+    'aria-label': 'the operations of the list below, over time',
+  });
   for (const [lane, client] of clients.entries()) {
     const y = lane * LANE_PX + LANE_PX / 2 + 3;
     appendSvg(svg, 'text', { x: 0, y: y + 4 }, client);

@@ -58,6 +58,15 @@ export class Rows {
   has(event: number): boolean {
     return this.events[this.at(event)] === event;
   }
+
+  /** The event of the nearest row before or after an event for which `isWanted` holds. */
+  neighbourOf(event: number, by: 1 | -1, isWanted = (_event: number) => true): number | undefined {
+    const here = by === 1 && !this.has(event) ? this.at(event) - 1 : this.at(event);
+    for (let row = here + by; ; row += by) {
+      const candidate = this.events[row];
+      if (candidate === undefined || isWanted(candidate)) return candidate;
+    }
+  }
 }
 
 function isShown(

@@ -16,7 +16,11 @@ export class Player {
 
   toggle(): void {
     if (this.#timer === undefined) this.#step({ isFirst: true });
-    else this.#schedule(false);
+    else this.pause();
+  }
+
+  pause(): void {
+    this.#schedule(false);
   }
 
   #step(step: { isFirst: boolean }): void {

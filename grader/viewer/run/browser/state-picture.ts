@@ -1,43 +1,37 @@
-/** The state picture below the diagram, for the selected event. */
-import type { GridCell, GridRow } from '../../../trace/state-picture.ts';
+/** Draws a state picture. */
+import type { Grid, GridCell, GridRow } from '../../../trace/state-picture.ts';
 import { createElement } from '../../shared/browser/dom.ts';
-import type { PageFrames } from '../data.ts';
 
 const COLOURS = 6;
 
 export class StatePictureView {
   readonly element = createElement('section', 'state-picture');
-  readonly #frames: PageFrames;
 
-  constructor(frames: PageFrames) {
-    this.#frames = frames;
+  constructor() {
     this.element.tabIndex = 0;
-    this.element.setAttribute('aria-label', 'state of the protocol after the selected event');
+    this.element.setAttribute('aria-label', 'state of the protocol');
   }
 
-  /** The events after which the picture changes. */
-  changesAt(event: number): boolean {
-    return this.#frames.frames.some((frame) => frame.event === event);
-  }
-
-  show(event: number): void {
-    const { frames, heads, rows } = this.#frames;
-    const frame = frames.findLast((candidate) => candidate.event <= event);
-    const head = heads[frame?.head ?? -1];
-    if (head === undefined || frame === undefined || frame.rows.length === 0) {
+  show(picture: Grid | undefined): void {
+    if (picture === undefined || picture.rows.length === 0) {
       this.element.replaceChildren(
         createElement('p', '', 'No picture of the state at this event.'),
       );
       return;
     }
-    const columns = head.columns.map((name) => createElement('th', '', name));
+    const columns = picture.columns.map((name) => createElement('th', '', name));
     const table = createElement(
       'table',
       '',
       createElement('tr', '', createElement('td'), createElement('td'), ...columns),
-      ...frame.rows.flatMap((id) => (rows[id] ? rowView(rows[id]) : [])),
+      ...picture.rows.map(rowView),
     );
-    const title = createElement('h2', '', head.title, createElement('span', '', head.caption));
+    const title = createElement(
+      'h2',
+      '',
+      picture.title,
+      createElement('span', '', picture.caption),
+    );
     this.element.replaceChildren(title, table);
   }
 }

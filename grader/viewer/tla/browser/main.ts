@@ -187,6 +187,7 @@ const key = (name: string) => createElement('kbd', '', name);
 
 document.title = `${model.specification.name}: ${data.verdict}`;
 watched.setAttribute('aria-live', 'polite');
+document.body.classList.add('viewer');
 document.body.append(
   createElement(
     'header',

@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { labFolder } from '../workspace/root.ts';
+import { labFolder } from '../os/paths.ts';
 
 /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
 export type Hints = ReadonlyMap<string, readonly string[]>;

@@ -1,0 +1,32 @@
+/** The files that the local server delivers: the application, and the content of this course. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { bundleApp } from '../../grader/app/bundle.ts';
+import { type CourseSource, contentFiles } from '../../grader/app/content.ts';
+import { course } from '../../grader/lab/catalog.ts';
+import { workspaceOf } from '../../grader/os/paths.ts';
+import { ROOT } from '../workspace/root.ts';
+import { loadOrWarn } from '../workspace/syllabus.ts';
+
+const ENTRY = join(ROOT, 'grader', 'app', 'browser', 'local', 'main.tsx');
+
+const COURSE_FILES: CourseSource['files'] = {
+  keys: () =>
+    readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map(
+      (path) => `docs/${path.replaceAll('\\', '/')}`,
+    ),
+  get(path) {
+    const slug = /^(?:labs|outages)\/([^/]+)\//.exec(path)?.[1];
+    const file = join((slug && workspaceOf(slug)) || ROOT, path);
+    return statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file) : undefined;
+  },
+};
+
+export async function localFiles(): Promise<Map<string, Buffer>> {
+  const [app, loaded] = await Promise.all([
+    bundleApp({ entry: ENTRY }),
+    Promise.all(course.map(loadOrWarn)),
+  ]);
+  const labs = loaded.filter((lab) => lab !== undefined);
+  return new Map([...app, ...(await contentFiles({ labs, files: COURSE_FILES }))]);
+}

@@ -1,0 +1,72 @@
+/** Tests and replays a student's work as `lab test` and `lab view` do, but returns data. */
+import { join } from 'node:path';
+import type { Built, RunChoice, TestOptions, TestOutcome } from '../../grader/app/backend.ts';
+import { grade } from '../../grader/grading/grade.ts';
+import type { Lab } from '../../grader/lab/lab.ts';
+import { isCutOff } from '../../grader/results/report.ts';
+import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { runPageData } from '../../grader/viewer/run/convert.ts';
+import type { RunPageData } from '../../grader/viewer/run/data.ts';
+import { describeStubs } from '../grading/stubs.ts';
+import { failuresIn, TYPE_CHECK_WAIT_MS } from '../grading/test-run.ts';
+import { resultWithin, typecheck } from '../grading/typecheck.ts';
+import { chooseRun } from '../runs/choose-run.ts';
+import { pageOptionsOf } from '../runs/page.ts';
+import { updateSavedSchedules } from '../runs/schedules.ts';
+import type { Ui } from '../terminal/ui.ts';
+import { addOwnScenarios } from '../workspace/own-scenarios.ts';
+import { rememberedReferences, requireScenario } from '../workspace/select.ts';
+import { changeState, recordReport } from '../workspace/state.ts';
+import { displayPath, startedFolder } from '../workspace/workspace.ts';
+
+const SEEDS = { mode: 'test' } as const;
+
+export async function testForPage(
+  root: string,
+  courseLab: Lab,
+  { only, signal, onProgress }: TestOptions,
+): Promise<TestOutcome> {
+  const submission = startedFolder(root, courseLab);
+  const { lab, ownScenarios } = await addOwnScenarios(root, courseLab);
+  const work = { submission, ownScenarios, uses: rememberedReferences(root, lab) };
+  const ids = only?.map((id) => requireScenario(lab, id).id);
+  const recordsIn = displayPath(join(root, '.lab', 'servers'));
+  const typeCheck = new AbortController();
+  const types = typecheck(submission, typeCheck.signal, lab.given);
+  try {
+    const options = { lab: lab.slug, seeds: SEEDS, only: ids, recordsIn, signal, onProgress };
+    const report = await grade({ ...work, ...options });
+    signal.throwIfAborted();
+    changeState(root, (state) => recordReport(state, report, true));
+    updateSavedSchedules(root, report, SEEDS);
+    const [{ id: scenario = '', firstBad = undefined } = {}] = failuresIn(report);
+    const text =
+      firstBad?.verdict === 'failed' && !isCutOff(firstBad)
+        ? await describeStubs(root, lab, { ...work, scenario, seed: firstBad.seed })
+        : undefined;
+    const stubs = text === undefined ? undefined : { scenario, text };
+    return { report, stubs, typeErrors: await resultWithin(types, TYPE_CHECK_WAIT_MS) };
+  } finally {
+    typeCheck.abort();
+  }
+}
+
+export function replayForPage(
+  ui: Ui,
+  { slug }: Lab,
+  { scenario, seed, isShrunk }: RunChoice,
+): Promise<Built<RunPageData>> {
+  return unlessUnbuilt(async () => {
+    const run = await chooseRun(slug, scenario, { seed, shrunk: isShrunk });
+    return runPageData(await pageOptionsOf(ui, run));
+  });
+}
+
+export async function unlessUnbuilt<Value>(run: () => Promise<Value>): Promise<Built<Value>> {
+  try {
+    return { kind: 'built', value: await run() };
+  } catch (error) {
+    if (error instanceof SubmissionProblems) return { kind: 'problems', problems: error.problems };
+    throw error;
+  }
+}

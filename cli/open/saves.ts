@@ -1,0 +1,42 @@
+/** Notices when a student saves a file of a lab, or of a lab that it is built on. */
+import { once } from 'node:events';
+import { basename } from 'node:path';
+import { watch } from 'chokidar';
+import type { Lab } from '../../grader/lab/lab.ts';
+import { ANSWERS_FILE } from '../../grader/questions/answers.ts';
+import { isSource } from '../../grader/submission/collect.ts';
+import { workFolder } from '../workspace/workspace.ts';
+
+/** Editors write a file in several steps. */
+const DEBOUNCE_MS = 40;
+
+export interface Saves {
+  listen(onSave: () => void): void;
+  close(): Promise<void>;
+}
+
+/** Resolves once the files are watched. */
+export async function watchSaves(root: string, { slug, uses = [] }: Lab): Promise<Saves> {
+  const watcher = watch(
+    [slug, ...uses].map((each) => workFolder(root, each)),
+    { ignoreInitial: true, ignored: (path) => basename(path) === 'node_modules' },
+  );
+  await once(watcher, 'ready');
+  // A file that cannot be watched is still tested when the student asks for it.
+  watcher.on('error', () => {});
+  let timer: NodeJS.Timeout | undefined;
+  return {
+    listen(onSave) {
+      watcher.on('all', (_event, path) => {
+        // The page itself writes the answers, and they change no run.
+        if (!isSource(path) || basename(path) === ANSWERS_FILE) return;
+        clearTimeout(timer);
+        timer = setTimeout(onSave, DEBOUNCE_MS);
+      });
+    },
+    close() {
+      clearTimeout(timer);
+      return watcher.close();
+    },
+  };
+}

@@ -1,0 +1,16 @@
+/** All that starting a lab does to a workspace: the skeleton, editor settings and the progress. */
+import type { Lab } from '../../grader/lab/lab.ts';
+import { writeLaunchFile, writeTypeSettings } from './editor.ts';
+import { changeState, labState } from './state.ts';
+import { startLab } from './workspace.ts';
+
+export function beginLab(root: string, lab: Lab): ReturnType<typeof startLab> {
+  const files = startLab(root, lab);
+  writeLaunchFile(root);
+  writeTypeSettings(root, ['work']);
+  changeState(root, (state) => {
+    state.last = lab.slug;
+    labState(state, lab.slug).startedAt ??= new Date().toISOString();
+  });
+  return files;
+}

@@ -1,0 +1,147 @@
+/**
+ * What the application needs to know about a student's work, and may do with it. `lab open`
+ * implements this with a local server, and the static site with a Web Worker and the browser's
+ * storage. Everything that does not depend on the student is content: see `course.ts`.
+ */
+import type { GradingProgress } from '../grading/options.ts';
+import type { Question } from '../questions/question.ts';
+import type { ExplainedRun } from '../questions/sheet.ts';
+import type { AnsweredQuestion, BuildProblem, Report } from '../results/report.ts';
+import type { RunPageData } from '../viewer/run/data.ts';
+
+/** A method rejects with an error whose message can be shown to the student. */
+export interface Backend {
+  /** How the command is called: `lab` or `npx lab`. Undefined where there is no terminal. */
+  readonly command: string | undefined;
+  progress(): Promise<Progress>;
+  /** Without a name, the student follows the whole syllabus. */
+  followTrack(name: string | undefined): Promise<void>;
+  /** Copies the skeleton of a lab. It never overwrites. */
+  start(lab: string): Promise<void>;
+  /** Grades with the seeds of `lab test`, and records the points. Rejects when `signal` aborts. */
+  test(lab: string, options: TestOptions): Promise<TestOutcome>;
+  /** Records that the hints under `key` have been read up to `stage`, which starts at 1. */
+  readHint(lab: string, hint: { readonly key: string; readonly stage: number }): Promise<void>;
+  replay(lab: string, run: RunChoice): Promise<Built<RunPageData>>;
+  /** The questions of `lab explain`. Without this, the application offers none. */
+  readonly questions?: {
+    ask(lab: string): Promise<Built<Quiz>>;
+    /** Records one try. Rejects a malformed answer, which does not count as one. */
+    answer(lab: string, attempt: Attempt): Promise<Built<Quiz>>;
+  };
+  /** Reports each save of a lab's files in another program, until the result is called. */
+  watch?(lab: string, listener: (event: WatchEvent) => void): () => void;
+  /** The clusters that `lab up` has started. */
+  clusters?(): Promise<readonly LiveCluster[]>;
+}
+
+export interface Progress {
+  readonly track?: string | undefined;
+  /** The lab that was started or tested last. */
+  readonly last?: string | undefined;
+  /** The labs whose files the student has. */
+  readonly started: readonly string[];
+  readonly labs: Readonly<Record<string, LabProgress>>;
+}
+
+/** The same fields as in `.lab/state.json`. */
+export interface LabProgress {
+  /** The best points so far: for the whole lab in one grading, by part, and by scenario. */
+  readonly best: {
+    readonly lab: number;
+    readonly parts: Readonly<Record<string, number>>;
+    readonly scenarios: Readonly<Record<string, number>>;
+  };
+  /** The number of hints read, keyed by scenario or by `rule <id>`. */
+  readonly hints: Readonly<Record<string, number>>;
+}
+
+export interface TestOptions {
+  /** Scenario ids; all when absent. */
+  readonly only?: readonly string[] | undefined;
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: GradingProgress) => void;
+}
+
+export interface TestOutcome {
+  readonly report: Report;
+  /** Names the code that the first failing run needed and that is still the skeleton's. */
+  readonly stubs?: { readonly scenario: string; readonly text: string } | undefined;
+  /** Lines such as `raft.ts(3,7): error TS…`. They are warnings: the grader strips the types. */
+  readonly typeErrors?: readonly string[] | undefined;
+}
+
+export interface RunChoice {
+  readonly scenario: string;
+  readonly seed: number;
+  /** Runs the smallest plan that still fails, if there is one. */
+  readonly isShrunk: boolean;
+}
+
+/** The result of running a submission, which may not build. */
+export type Built<Value> =
+  | { readonly kind: 'built'; readonly value: Value }
+  | { readonly kind: 'problems'; readonly problems: readonly BuildProblem[] };
+
+export interface Quiz {
+  readonly runs: readonly ExplainedRun[];
+  readonly questions: readonly QuizQuestion[];
+}
+
+/** A question without its correct answers. */
+export interface QuizQuestion
+  extends AnsweredQuestion,
+    Pick<Question, 'scenario' | 'seed' | 'options' | 'form' | 'fingerprint'> {
+  /** The virtual time from which on the events are of interest. */
+  readonly fromMs: number;
+  /** What happened. It gives the answer away, so only a question that was answered rightly has it. */
+  readonly fact?: string;
+}
+
+export interface Attempt extends Pick<Question, 'id' | 'fingerprint'> {
+  readonly answer: string;
+}
+
+export type WatchEvent = 'saved' | 'connected' | 'disconnected';
+
+export interface LiveCluster {
+  /** The slug of a lab, or the name of a system for a healthy cluster. */
+  readonly lab: string;
+  readonly scenario: string;
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly role: string;
+    readonly figures: Readonly<Record<string, string | number>>;
+    readonly remarks: readonly string[];
+  }[];
+  /** What has become of the clients' writes, in words. */
+  readonly writes?: string | undefined;
+}
+
+/** The files of a student who works in the application's own editor. */
+export interface WorkFiles {
+  /** All files of a lab that has been started. */
+  read(lab: string): Promise<readonly WorkFile[]>;
+  /** Is called after each change, so that closing the tab loses nothing. */
+  write(lab: string, file: Pick<WorkFile, 'name' | 'text'>): Promise<void>;
+  /** The type errors in one file, as it was last written. */
+  typeErrors(lab: string, name: string): Promise<readonly TypeProblem[]>;
+  /** Restores the skeleton. */
+  reset(lab: string): Promise<void>;
+  /** Hands all work to the browser, as a folder that `lab test` accepts. */
+  download(): Promise<void>;
+}
+
+export interface WorkFile {
+  readonly name: string;
+  readonly text: string;
+  /** The grader replaces it with its own copy, so it cannot be edited. */
+  readonly isGiven: boolean;
+}
+
+export interface TypeProblem {
+  /** Offsets into the text of the file. */
+  readonly from: number;
+  readonly to: number;
+  readonly message: string;
+}

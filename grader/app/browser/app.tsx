@@ -1,0 +1,104 @@
+/** The shell of the application: the top bar, and the page that the address names. */
+import './app.css';
+import { signal } from '@preact/signals';
+import { render } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { CONTENT_PATHS, type Course } from '../course.ts';
+import { hrefOf, type Route, routeOf } from '../routes.ts';
+import { type App, AppContext, type AppOptions, useApp } from './context.ts';
+import { CoursePage } from './course-page.tsx';
+import { DocumentPage } from './document-page.tsx';
+import { LabPages } from './lab/lab-pages.tsx';
+import { fetchContent, Loaded, useLoading } from './loading.tsx';
+import { TopBar } from './top-bar.tsx';
+
+export function startApp(element: HTMLElement, options: AppOptions): void {
+  element.replaceChildren();
+  render(<Root options={options} />, element);
+}
+
+async function loadApp(options: AppOptions): Promise<App> {
+  const { backend } = options;
+  const [course, initial] = await Promise.all([
+    fetchContent<Course>(CONTENT_PATHS.course),
+    backend.progress(),
+  ]);
+  const progress = signal(initial);
+  const refreshProgress = async () => {
+    progress.value = await backend.progress();
+  };
+  return { ...options, course, progress, refreshProgress };
+}
+
+function Root({ options }: { readonly options: AppOptions }) {
+  return (
+    <Loaded from={useLoading(() => loadApp(options), [])}>
+      {(app) => (
+        <AppContext.Provider value={app}>
+          <Shell />
+        </AppContext.Provider>
+      )}
+    </Loaded>
+  );
+}
+
+function Shell() {
+  const { course, refreshProgress } = useApp();
+  const route = useRoute();
+  const routeInLab = route && 'lab' in route ? route : undefined;
+  const lab = course.labs.find(({ slug }) => slug === routeInLab?.lab);
+  // The last lab stays open behind other pages, with its results, its editor and its place.
+  const [openLab, setOpenLab] = useState(lab);
+  if (lab !== undefined && lab !== openLab) setOpenLab(lab);
+  const shownLab = lab ?? openLab;
+
+  // Commands in a terminal change the progress as well. If this fails, the next request says why.
+  useEffect(() => {
+    const refresh = () => void refreshProgress().catch(() => {});
+    addEventListener('focus', refresh);
+    return () => removeEventListener('focus', refresh);
+  }, []);
+
+  return (
+    <div class="app">
+      <TopBar route={route} lab={lab} />
+      <main class="pages">
+        {shownLab && <LabPages key={shownLab.slug} lab={shownLab} route={lab && routeInLab} />}
+        {route?.page === 'course' && <CoursePage />}
+        {route?.page === 'document' && <DocumentPage route={route} />}
+        {(route === undefined || (routeInLab && !lab)) && <NotFound />}
+      </main>
+    </div>
+  );
+}
+
+function useRoute(): Route | undefined {
+  const { frontPage, course } = useApp();
+  const read = (): Route | undefined => {
+    if (!/^#?\/?$/.test(location.hash)) return routeOf(location.hash);
+    const [first] = course.labs;
+    return frontPage === 'first-lab' && first
+      ? { page: 'lab', lab: first.slug }
+      : { page: 'course' };
+  };
+  const [route, setRoute] = useState(read);
+  useEffect(() => {
+    const update = () => setRoute(read());
+    addEventListener('hashchange', update);
+    // The address may have changed since the first render.
+    if (JSON.stringify(read()) !== JSON.stringify(route)) update();
+    return () => removeEventListener('hashchange', update);
+  }, []);
+  return route;
+}
+
+function NotFound() {
+  return (
+    <div class="page placeholder">
+      <h1>This course has no such page</h1>
+      <a class="button" href={hrefOf({ page: 'course' })}>
+        See all labs
+      </a>
+    </div>
+  );
+}

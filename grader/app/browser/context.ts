@@ -1,0 +1,51 @@
+/** What every component of the application can reach. */
+import type { Signal } from '@preact/signals';
+import { type ComponentType, createContext } from 'preact';
+import { useContext } from 'preact/hooks';
+import type { Backend, Progress, RunChoice } from '../backend.ts';
+import type { Course, LabSummary } from '../course.ts';
+
+export interface AppOptions {
+  readonly backend: Backend;
+  /** What the address without a fragment shows. */
+  readonly frontPage: 'course' | 'first-lab';
+  /** With an editor, a simulated lab is started as soon as it is opened. */
+  readonly loadEditor?: () => Promise<ComponentType<EditorProps>>;
+  readonly loadSteering?: () => Promise<ComponentType<SteeringProps>>;
+}
+
+export interface EditorProps {
+  readonly lab: LabSummary;
+  /** A place to show. Each new object moves the cursor there. */
+  readonly location: SourceLocation | undefined;
+  /** The files have changed, so the results are out of date. */
+  readonly onEdit: () => void;
+  /** The student asks for a test. All changes have been written. */
+  readonly onSave: () => void;
+}
+
+export interface SourceLocation {
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface SteeringProps {
+  readonly lab: LabSummary;
+  readonly run?: RunChoice | undefined;
+  /** The number of events of that run's trace after which steering begins. */
+  readonly event?: number | undefined;
+}
+
+export interface App extends AppOptions {
+  readonly course: Course;
+  readonly progress: Signal<Progress>;
+  refreshProgress(): Promise<void>;
+}
+
+export const AppContext = createContext<App | undefined>(undefined);
+
+export function useApp(): App {
+  const app = useContext(AppContext);
+  if (app === undefined) throw new Error('this component must be rendered by startApp');
+  return app;
+}

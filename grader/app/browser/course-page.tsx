@@ -1,0 +1,131 @@
+/** The course at a glance: what to do next, the tracks, and each lab with its points. */
+import './course-page.css';
+import { formatHours, plural } from '../../results/text.ts';
+import type { LabSummary } from '../course.ts';
+import { hrefOf } from '../routes.ts';
+import { useApp } from './context.ts';
+import { Clusters } from './lab/clusters.tsx';
+import { ErrorNotice, useAction } from './loading.tsx';
+import { Mark, Meter } from './marks.tsx';
+import { ScrollPane } from './scroll-pane.tsx';
+import { type CourseStep, nextStepOf, stepsOf } from './steps.ts';
+
+const STEP_MARKS = { new: 'untested', started: 'started', done: 'passed' } as const;
+
+export function CoursePage() {
+  const { course, progress } = useApp();
+  const track = course.tracks.find(({ name }) => name === progress.value.track);
+  const steps = stepsOf(course, progress.value, track?.name);
+  const headingOf = ({ lab }: CourseStep) => (track ? `Track ${track.name}` : groupOf(lab));
+  const next = nextStepOf(course, progress.value);
+  return (
+    <ScrollPane label="Course" class="page course">
+      <div class="course-column">
+        <h1>Build distributed systems, and watch them break</h1>
+        {next && <NextStep step={next} />}
+        <Clusters />
+        {course.tracks.length > 0 && <Tracks followed={track?.name} />}
+        {[...new Set(steps.map(headingOf))].map((heading) => (
+          <section key={heading}>
+            <h2 class="eyebrow">{heading}</h2>
+            <ol class="lab-list">
+              {steps
+                .filter((step) => headingOf(step) === heading)
+                .map((step) => (
+                  <LabRow key={step.lab.slug} step={step} />
+                ))}
+            </ol>
+          </section>
+        ))}
+      </div>
+    </ScrollPane>
+  );
+}
+
+function groupOf({ isOutage, kind }: LabSummary): string {
+  if (isOutage) return 'Outages in miniature';
+  return kind === 'servers' ? 'Labs on real servers' : 'Labs';
+}
+
+function NextStep({ step: { lab, status, earned, points } }: { readonly step: CourseStep }) {
+  return (
+    <section class="next-step">
+      <div>
+        <p class="eyebrow">{status === 'new' ? 'Next' : `${earned} of ${points} points`}</p>
+        <h2>{lab.title}</h2>
+        <p class="muted">{lab.summary}</p>
+      </div>
+      <a class="button primary" href={hrefOf({ page: 'lab', lab: lab.slug })}>
+        {status === 'new' ? 'Open the lab' : 'Continue'}
+      </a>
+    </section>
+  );
+}
+
+function Tracks({ followed }: { readonly followed: string | undefined }) {
+  const { course, progress, backend, refreshProgress } = useApp();
+  const [perform, error] = useAction();
+  const follow = (name: string | undefined) => {
+    progress.value = { ...progress.value, track: name };
+    perform(() =>
+      backend.followTrack(name).catch(async (reason) => {
+        await refreshProgress();
+        throw reason;
+      }),
+    );
+  };
+  const whole = { name: undefined, summary: 'every lab, in the order of the syllabus', hours: '' };
+  return (
+    <fieldset class="tracks">
+      <legend class="eyebrow">Follow a track</legend>
+      {[whole, ...course.tracks].map(({ name, summary, hours }) => {
+        const steps = stepsOf(course, progress.value, name);
+        const doneCount = steps.filter(({ status }) => status === 'done').length;
+        const labs = plural(steps.length, 'lab');
+        return (
+          <label key={name} class="track">
+            <input
+              type="radio"
+              name="track"
+              checked={name === followed}
+              onChange={() => follow(name)}
+            />
+            <strong>{name ?? 'whole course'}</strong>
+            <span>{summary}</span>
+            <small>
+              {doneCount > 0 ? `${doneCount} of ${labs} done` : labs}
+              {hours && ` · ${formatHours(hours)}`}
+            </small>
+          </label>
+        );
+      })}
+      <ErrorNotice message={error} />
+    </fieldset>
+  );
+}
+
+function LabRow({ step: { lab, parts, earned, points, status } }: { readonly step: CourseStep }) {
+  const isWhole = parts.length === lab.parts.length;
+  const extent = isWhole
+    ? formatHours(lab.hours)
+    : `${parts.length > 1 ? 'parts' : 'part'} ${parts.join(', ')}`;
+  return (
+    <li>
+      <a href={hrefOf({ page: 'lab', lab: lab.slug })}>
+        <Mark kind={STEP_MARKS[status]} label={status === 'new' ? 'not started' : status} />
+        <span>
+          <strong>{lab.title}</strong> <code>{lab.slug}</code>
+          <span class="lab-summary">{lab.summary}</span>
+        </span>
+        <span class="lab-figures">
+          {extent}
+          {status !== 'new' && (
+            <span>
+              <Meter value={earned} max={points} /> {earned}/{points}
+            </span>
+          )}
+        </span>
+      </a>
+    </li>
+  );
+}

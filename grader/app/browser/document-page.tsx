@@ -1,0 +1,58 @@
+/** A page of the manual beside the list of all pages, or a source file that a page links to. */
+import { CONTENT_PATHS, type Page } from '../course.ts';
+import { hrefOf, type Route } from '../routes.ts';
+import { useApp } from './context.ts';
+import { fetchContent, Loaded, useLoading } from './loading.tsx';
+import { Prose } from './prose.tsx';
+import { ScrollPane } from './scroll-pane.tsx';
+
+type DocumentRoute = Extract<Route, { page: 'document' }>;
+
+/** The headings of the folders of `docs/`, in the order in which they are listed. */
+const CHAPTERS = {
+  students: 'For students',
+  tools: 'Tools',
+  reference: 'Reference',
+  instructors: 'For instructors',
+  authors: 'For authors',
+};
+
+export function DocumentPage({ route }: { readonly route: DocumentRoute }) {
+  const { manual } = useApp().course;
+  const chapters = Object.entries(CHAPTERS)
+    .map(([folder, heading]) => ({
+      heading,
+      pages: manual.filter(({ path }) => path.startsWith(`docs/${folder}/`)),
+    }))
+    .filter(({ pages }) => pages.length > 0);
+  return (
+    <div class="page manual">
+      <Document key={route.path} route={route} />
+      <nav class="contents" aria-label="Manual">
+        {chapters.map(({ heading, pages }) => (
+          <div key={heading}>
+            <h2 class="eyebrow">{heading}</h2>
+            {pages.map(({ path, title }) => (
+              <a
+                key={path}
+                href={hrefOf({ page: 'document', path })}
+                aria-current={path === route.path ? 'page' : undefined}
+              >
+                {title}
+              </a>
+            ))}
+          </div>
+        ))}
+      </nav>
+    </div>
+  );
+}
+
+function Document({ route }: { readonly route: DocumentRoute }) {
+  const page = useLoading(() => fetchContent<Page>(CONTENT_PATHS.document(route.path)), []);
+  return (
+    <ScrollPane label="Page" class="reading">
+      <Loaded from={page}>{({ html }) => <Prose html={html} place={route} />}</Loaded>
+    </ScrollPane>
+  );
+}

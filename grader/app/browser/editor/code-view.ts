@@ -1,0 +1,69 @@
+/** The configuration of CodeMirror: TypeScript, type errors, and the colours of the application. */
+import { indentWithTab } from '@codemirror/commands';
+import { javascript } from '@codemirror/lang-javascript';
+import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
+import { linter, lintGutter } from '@codemirror/lint';
+import { EditorState } from '@codemirror/state';
+import { EditorView, keymap } from '@codemirror/view';
+import { tags } from '@lezer/highlight';
+import { basicSetup } from 'codemirror';
+import type { TypeProblem, WorkFile } from '../../backend.ts';
+
+const COLOURS = HighlightStyle.define([
+  { tag: tags.comment, class: 'code-comment' },
+  { tag: tags.keyword, class: 'code-keyword' },
+  { tag: [tags.string, tags.number, tags.bool, tags.null, tags.regexp], class: 'code-literal' },
+  { tag: [tags.typeName, tags.className], class: 'code-type' },
+]);
+
+export interface FileListeners {
+  readonly onChange: (text: string) => void;
+  readonly onSave: () => void;
+  readonly typeErrors: () => Promise<readonly TypeProblem[]>;
+}
+
+/** The state of one file. It has its own history, which lasts while other files are shown. */
+export function editorStateOf({ name, text, isGiven }: WorkFile, on: FileListeners): EditorState {
+  const save = () => {
+    on.onSave();
+    return true;
+  };
+  const typeErrors = linter(async ({ state }) =>
+    (await on.typeErrors()).map(({ from, to, message }) => ({
+      from: Math.min(from, state.doc.length),
+      to: Math.min(to, state.doc.length),
+      message,
+      severity: 'error',
+    })),
+  );
+  const isTypeScript = name.endsWith('.ts');
+  return EditorState.create({
+    doc: text,
+    extensions: [
+      keymap.of([
+        { key: 'Mod-s', run: save },
+        { key: 'Mod-Enter', run: save },
+      ]),
+      basicSetup,
+      // Escape and then Tab leaves the editor.
+      keymap.of([indentWithTab]),
+      syntaxHighlighting(COLOURS),
+      isTypeScript ? javascript({ typescript: true }) : [],
+      isTypeScript && !isGiven ? [typeErrors, lintGutter()] : [],
+      EditorState.readOnly.of(isGiven),
+      EditorView.contentAttributes.of({ 'aria-label': name, tabindex: '0' }),
+      EditorView.updateListener.of(({ docChanged, state }) => {
+        if (docChanged) on.onChange(state.doc.toString());
+      }),
+    ],
+  });
+}
+
+export function showLine(view: EditorView, number: number): void {
+  const { doc } = view.state;
+  const { from } = doc.line(Math.max(1, Math.min(number, doc.lines)));
+  view.dispatch({
+    selection: { anchor: from },
+    effects: EditorView.scrollIntoView(from, { y: 'center' }),
+  });
+}

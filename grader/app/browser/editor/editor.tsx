@@ -1,0 +1,139 @@
+/**
+ * The editor for a student who has no other. It brings CodeMirror with it, so import it only with
+ * `import()`.
+ */
+import './editor.css';
+import type { EditorState } from '@codemirror/state';
+import { EditorView } from '@codemirror/view';
+import type { ComponentType } from 'preact';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { WorkFile, WorkFiles } from '../../backend.ts';
+import type { EditorProps } from '../context.ts';
+import { ErrorNotice, Loaded, messageOf, useAction, useLoading } from '../loading.tsx';
+import { MODIFIER } from '../platform.ts';
+import { editorStateOf, showLine } from './code-view.ts';
+
+export function editorFor(store: WorkFiles): ComponentType<EditorProps> {
+  return function Editor(props) {
+    const { slug } = props.lab;
+    const [resetCount, setResetCount] = useState(0);
+    const loading = useLoading(
+      async () => ({ files: await store.read(slug), resetCount }),
+      [resetCount],
+    );
+    const reset = async () => {
+      if (!confirm(`Replace your files of ${slug} with the skeleton? This cannot be undone.`))
+        return;
+      await store.reset(slug);
+      setResetCount(resetCount + 1);
+      props.onEdit();
+    };
+    return (
+      <Loaded from={loading}>
+        {({ files, resetCount: key }) => (
+          <Files key={key} {...props} {...{ store, files, reset }} />
+        )}
+      </Loaded>
+    );
+  };
+}
+
+interface FilesProps extends EditorProps {
+  readonly store: WorkFiles;
+  readonly files: readonly WorkFile[];
+  readonly reset: () => Promise<void>;
+}
+
+function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProps) {
+  const rankOf = ({ name, isGiven }: WorkFile) => (name === lab.entry ? 0 : isGiven ? 2 : 1);
+  const sorted = files.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const [current, setCurrent] = useState(sorted[0]);
+  const [writeError, setWriteError] = useState<string>();
+  const [perform, actionError] = useAction();
+  const parent = useRef<HTMLDivElement>(null);
+  const view = useMemo(() => new EditorView(), []);
+  const states = useMemo(() => new Map<string, EditorState>(), []);
+  /** Writes are made in order, and whatever reads the files waits for them. */
+  const written = useRef(Promise.resolve());
+
+  const write = (name: string, text: string) => {
+    written.current = written.current
+      .then(() => store.write(lab.slug, { name, text }))
+      .then(
+        () => setWriteError(undefined),
+        (error) => setWriteError(`${name} was not saved: ${messageOf(error)}`),
+      );
+    onEdit();
+  };
+  const save = () => void written.current.then(onSave);
+  const stateOf = (file: WorkFile) =>
+    editorStateOf(file, {
+      onChange: (text) => write(file.name, text),
+      onSave: save,
+      typeErrors: () => written.current.then(() => store.typeErrors(lab.slug, file.name)),
+    });
+
+  useLayoutEffect(() => {
+    parent.current?.append(view.dom);
+    return () => view.destroy();
+  }, []);
+  useLayoutEffect(() => {
+    if (current === undefined) return;
+    const known = states.get(current.name);
+    view.setState(known ?? stateOf(current));
+    view.dispatch({
+      effects: EditorView.scrollIntoView(view.state.selection.main, { y: 'center' }),
+    });
+    return () => void states.set(current.name, view.state);
+  }, [current]);
+  const located = useRef(location);
+  useLayoutEffect(() => {
+    const file = files.find(({ name }) => name === location?.file);
+    if (location === undefined || file === undefined || location === located.current) return;
+    if (file !== current) return setCurrent(file);
+    located.current = location;
+    showLine(view, location.line);
+    view.focus();
+  }, [location, current]);
+
+  return (
+    <div class="editor">
+      <div class="editor-files">
+        <div class="file-tabs">
+          {sorted.map((file) => (
+            <button
+              key={file.name}
+              type="button"
+              aria-pressed={file === current}
+              onClick={() => setCurrent(file)}
+            >
+              {file.name}
+            </button>
+          ))}
+        </div>
+        <button
+          type="button"
+          class="button quiet"
+          onClick={() => perform(() => written.current.then(() => store.download()))}
+        >
+          Download
+        </button>
+        <button
+          type="button"
+          class="button quiet"
+          onClick={() => perform(() => written.current.then(reset))}
+        >
+          Reset
+        </button>
+      </div>
+      <ErrorNotice message={writeError ?? actionError} />
+      <div ref={parent} class="editor-text" />
+      <p class="editor-help">
+        {current?.isGiven ? 'This file is given, and cannot be edited.' : 'Saved as you type.'}
+        <span>
+          <kbd>{MODIFIER} S</kbd> tests · <kbd>Esc</kbd> <kbd>Tab</kbd> leaves the editor
+        </span>
+      </p>
+    </div>
+  );
+}

@@ -1,0 +1,62 @@
+/**
+ * The hints of a scenario, one more with each click, in the order of `lab hint`: first the one on
+ * the rule that broke, then the stages of the scenario. What was read stays visible.
+ */
+import type { ComponentChildren } from 'preact';
+import type { LabContent } from '../../course.ts';
+import { useApp } from '../context.ts';
+import { ErrorNotice, useAction } from '../loading.tsx';
+import { Prose } from '../prose.tsx';
+
+interface HintsOptions {
+  readonly lab: string;
+  readonly content: LabContent;
+  readonly scenario: string;
+  readonly ruleId: string | undefined;
+}
+
+/** The button and the texts are separate, because the button stands in a row with others. */
+export function useHints(options: HintsOptions): Record<'button' | 'texts', ComponentChildren> {
+  const { lab, content, scenario, ruleId } = options;
+  const { backend, progress, refreshProgress } = useApp();
+  const [perform, error] = useAction();
+  const stagesOf = (key: string, labelOf: (stage: number, stages: number) => string) =>
+    (content.hints[key] ?? []).map((html, i, { length }) => {
+      const isRead = (progress.value.labs[lab]?.hints[key] ?? 0) > i;
+      return { key, stage: i + 1, html, isRead, label: labelOf(i + 1, length) };
+    });
+  const hints = [
+    ...stagesOf(`rule ${ruleId}`, () => 'On the rule that broke'),
+    ...stagesOf(scenario, (stage, stages) => `Hint ${stage} of ${stages}`),
+  ];
+  const read = hints.filter(({ isRead }) => isRead);
+  const next = hints.find(({ isRead }) => !isRead);
+  const readNext = async () => {
+    if (next === undefined) return;
+    await backend.readHint(lab, { key: next.key, stage: next.stage });
+    await refreshProgress();
+  };
+  // A disabled button would lose the focus after the last hint.
+  const button = hints.length > 0 && (
+    <button
+      type="button"
+      class="button"
+      aria-disabled={next === undefined}
+      onClick={() => perform(readNext)}
+    >
+      {next === undefined ? 'No more hints' : read.length === 0 ? 'Hint' : 'Next hint'}
+    </button>
+  );
+  const texts = (
+    <div class="hints" aria-live="polite">
+      {read.map(({ label, html }) => (
+        <div key={label} class="hint">
+          <h4>{label}</h4>
+          <Prose html={html} />
+        </div>
+      ))}
+      <ErrorNotice message={error} />
+    </div>
+  );
+  return { button, texts };
+}

@@ -1,0 +1,99 @@
+/** The pages of one lab. They share its session, so a save is tested whichever of them is shown. */
+import './lab.css';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { LabSummary } from '../../course.ts';
+import type { Route } from '../../routes.ts';
+import { type App, type SteeringProps, useApp } from '../context.ts';
+import { ErrorNotice, Loaded, messageOf, useLoading } from '../loading.tsx';
+import { RunPage } from './run-page.tsx';
+import { LabSession } from './session.ts';
+import { Workbench } from './workbench.tsx';
+
+interface LabPagesProps {
+  readonly lab: LabSummary;
+  /** Undefined while a page outside the lab is shown. */
+  readonly route: Extract<Route, { lab: string }> | undefined;
+}
+
+export function LabPages({ lab, route }: LabPagesProps) {
+  const app = useApp();
+  const { backend, refreshProgress } = app;
+  const session = useMemo(
+    () => new LabSession({ lab: lab.slug, backend, onTested: refreshProgress }),
+    [],
+  );
+  // Without a terminal, only the simulation can run.
+  const isRunnable = backend.command !== undefined || lab.kind === 'simulation';
+  const isStarted = app.progress.value.started.includes(lab.slug);
+  const startError = useAutomaticStart(app, lab, { isWanted: isRunnable && !isStarted });
+  const isConnected = useTestsOnSave(app, lab, isRunnable && isStarted ? session : undefined);
+  return (
+    <>
+      <Workbench
+        {...{ lab, session, isRunnable, isStarted, isConnected, startError }}
+        route={route?.page === 'lab' ? route : undefined}
+      />
+      {route?.page === 'run' && (isStarted || !app.loadEditor) && (
+        <RunPage key={JSON.stringify(route)} route={route} session={session} />
+      )}
+      {route?.page === 'steer' && (isStarted || !app.loadEditor) && (
+        <SteeringPage key={JSON.stringify(route)} lab={lab} run={route.run} event={route.event} />
+      )}
+    </>
+  );
+}
+
+/** In the application's own editor, starting creates no files that anybody would have to agree to. */
+function useAutomaticStart(app: App, { slug }: LabSummary, { isWanted }: { isWanted: boolean }) {
+  const [error, setError] = useState<string>();
+  useEffect(() => {
+    if (!isWanted || app.loadEditor === undefined) return;
+    app.backend
+      .start(slug)
+      .then(app.refreshProgress)
+      .catch((reason) => setError(messageOf(reason)));
+  }, [isWanted]);
+  return error;
+}
+
+/** Tests at once and after each save. Returns whether saves still arrive. */
+function useTestsOnSave({ backend }: App, lab: LabSummary, session: LabSession | undefined) {
+  const [isConnected, setConnected] = useState(true);
+  useEffect(() => {
+    if (session === undefined) return;
+    // Real servers take minutes and much memory, so they wait until the student has asked once.
+    const isEager = () => lab.kind !== 'servers' || session.lastOutcome.peek() !== undefined;
+    if (isEager()) session.test();
+    const stopWatching = backend.watch?.(lab.slug, (event) => {
+      setConnected(event !== 'disconnected');
+      if (event !== 'saved') return;
+      session.markEdited();
+      if (isEager()) session.retest();
+    });
+    return () => {
+      stopWatching?.();
+      session.stop();
+    };
+  }, [session]);
+  return isConnected;
+}
+
+function SteeringPage(props: SteeringProps) {
+  const { loadSteering } = useApp();
+  const steering = useLoading(async () => loadSteering?.(), []);
+  return (
+    <div class="page">
+      <Loaded from={steering}>
+        {(Steering) =>
+          Steering && props.lab.kind === 'simulation' ? (
+            <Steering {...props} />
+          ) : (
+            <div class="placeholder">
+              <ErrorNotice message="This lab cannot be steered here." />
+            </div>
+          )
+        }
+      </Loaded>
+    </div>
+  );
+}

@@ -1,0 +1,149 @@
+/** The pane beside the handout: the points, the button that tests, and scenarios or questions. */
+import { useState } from 'preact/hooks';
+import { plural } from '../../../results/text.ts';
+import type { LabContent, LabSummary } from '../../course.ts';
+import { hrefOf } from '../../routes.ts';
+import { type SourceLocation, useApp } from '../context.ts';
+import { ErrorNotice, messageOf } from '../loading.tsx';
+import { Mark, Meter } from '../marks.tsx';
+import { nextStepOf } from '../steps.ts';
+import { Clusters } from './clusters.tsx';
+import { BuildProblems, TypeErrors } from './problems.tsx';
+import { Questions } from './questions.tsx';
+import { ScenarioList } from './scenario-list.tsx';
+import type { Activity, LabSession } from './session.ts';
+
+const TABS = ['Scenarios', 'Questions'] as const;
+
+interface ResultsProps {
+  readonly lab: LabSummary;
+  readonly content: LabContent;
+  readonly session: LabSession;
+  readonly isConnected: boolean;
+  readonly onLocate: ((location: SourceLocation) => void) | undefined;
+}
+
+export function Results({ lab, content, session, isConnected, onLocate }: ResultsProps) {
+  const { backend } = useApp();
+  const [tab, setTab] = useState<(typeof TABS)[number]>('Scenarios');
+  const questions = lab.hasQuestions ? backend.questions : undefined;
+  const activity = session.activity.value;
+  const outcome = session.lastOutcome.value;
+  const problems = outcome?.report.problems ?? [];
+  const error = !isConnected
+    ? `The server has ended, so saves are not tested. Run ${backend.command} open again.`
+    : activity.kind === 'error'
+      ? messageOf(activity.error)
+      : undefined;
+  return (
+    <>
+      <Toolbar lab={lab} session={session} />
+      <div class="results-body">
+        <ErrorNotice message={error} />
+        <Clusters lab={lab} />
+        {problems.length > 0 ? (
+          <BuildProblems problems={problems} onLocate={onLocate} />
+        ) : (
+          <TypeErrors errors={outcome?.typeErrors ?? []} />
+        )}
+        <Finished lab={lab} session={session} />
+        {questions && (
+          <div class="segments">
+            {TABS.map((name) => (
+              <button
+                key={name}
+                type="button"
+                aria-pressed={name === tab}
+                onClick={() => setTab(name)}
+              >
+                {name}
+              </button>
+            ))}
+          </div>
+        )}
+        {questions && tab === 'Questions' ? (
+          <Questions lab={lab} service={questions} session={session} />
+        ) : (
+          <ScenarioList lab={lab} content={content} session={session} />
+        )}
+      </div>
+    </>
+  );
+}
+
+type SessionProps = Pick<ResultsProps, 'lab' | 'session'>;
+
+function Toolbar({ lab, session }: SessionProps) {
+  const { loadSteering, backend } = useApp();
+  const activity = session.activity.value;
+  const isBusy = activity.kind === 'testing' || activity.kind === 'shrinking';
+  const results = [...session.results.value.values()];
+  const earned = sum([
+    ...results.map((result) => result.earned),
+    ...(session.wholeReport.value?.parts ?? []).map(({ explain }) => explain?.earned ?? 0),
+  ]);
+  const failedCount = results.filter(({ verdict }) => verdict === 'failed').length;
+  const summary = session.lastOutcome.value?.report.problems.length
+    ? 'The code does not build'
+    : results.length === 0
+      ? 'Not tested yet'
+      : results.every(({ revision }) => revision < session.revision.value)
+        ? 'Edited since the last test'
+        : failedCount > 0
+          ? `${plural(failedCount, 'scenario')} failed`
+          : `${plural(results.filter(({ verdict }) => verdict === 'passed').length, 'scenario')} passed`;
+  return (
+    <div class="results-toolbar">
+      <div>
+        <h2>
+          {results.length === 0 ? '–' : earned}
+          <span class="muted"> / {sum(lab.parts.map(({ points }) => points))} points</span>
+        </h2>
+        <p class="muted">
+          <span role="status">{describeActivity(activity) ?? summary}</span>
+          {backend.watch && !isBusy && <> · watching work/{lab.slug}/</>}
+        </p>
+      </div>
+      {loadSteering && lab.kind === 'simulation' && (
+        <a class="button" href={hrefOf({ page: 'steer', lab: lab.slug })}>
+          Steer
+        </a>
+      )}
+      <button
+        type="button"
+        class={isBusy ? 'button' : 'button primary'}
+        onClick={() => (isBusy ? session.stop() : session.test())}
+      >
+        {isBusy ? 'Stop' : 'Test'}
+      </button>
+      {activity.kind === 'testing' && <Meter value={activity.done} max={activity.total} />}
+    </div>
+  );
+}
+
+const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
+
+function describeActivity(activity: Activity): string | undefined {
+  if (activity.kind === 'testing') return `Testing ${activity.only ?? 'all scenarios'}…`;
+  if (activity.kind === 'shrinking') return `Shrinking the failure of ${activity.scenario}…`;
+  return undefined;
+}
+
+function Finished({ lab, session }: SessionProps) {
+  const { course, progress } = useApp();
+  const isPassed = (report?: { readonly verdict: string }) => report?.verdict === 'passed';
+  if (!isPassed(session.wholeReport.value) || !isPassed(session.lastOutcome.value?.report))
+    return null;
+  const next = nextStepOf(course, progress.value, lab.slug)?.lab;
+  return (
+    <p class="notice success">
+      <Mark kind="passed" /> All scenarios pass.{' '}
+      {next === lab && 'The remaining points are for the questions.'}
+      {next && next !== lab && (
+        <>
+          Next: <a href={hrefOf({ page: 'lab', lab: next.slug })}>{next.title}</a>
+        </>
+      )}
+    </p>
+  );
+}

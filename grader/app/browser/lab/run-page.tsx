@@ -1,0 +1,79 @@
+/** One run of the student's code in the viewer. After each save it is replayed on the new code. */
+import { useState } from 'preact/hooks';
+import type { RunPageData } from '../../../viewer/run/data.ts';
+import { hrefOf, type RunRoute } from '../../routes.ts';
+import { useApp } from '../context.ts';
+import { Loaded, useLoading } from '../loading.tsx';
+import { BuildProblems } from './problems.tsx';
+import type { LabSession } from './session.ts';
+
+interface RunPageProps {
+  readonly route: RunRoute;
+  readonly session: LabSession;
+}
+
+export function RunPage({ route, session }: RunPageProps) {
+  const { lab, run, atMs } = route;
+  const { backend, loadSteering } = useApp();
+  const loading = useLoading(
+    () => Promise.all([import('../viewer.tsx'), backend.replay(lab, run)]),
+    [session.revision.value],
+  );
+  const [selection, setSelection] = useState<{ data: RunPageData; event: number }>();
+  return (
+    <div class="page run-page">
+      <Loaded from={loading} waiting={`Replaying ${run.scenario} with seed ${run.seed}…`}>
+        {([{ RunView }, replay]) => {
+          if (replay.kind === 'problems')
+            return (
+              <div class="placeholder">
+                <BuildProblems problems={replay.problems} />
+              </div>
+            );
+          const data = replay.value;
+          const first = atMs === undefined ? data.start : firstEventFrom(data, atMs);
+          const selected = selection?.data === data ? selection.event : first;
+          return (
+            <>
+              <div class="run-frame">
+                <RunView
+                  data={data}
+                  selected={first}
+                  onSelect={(event) => setSelection({ data, event })}
+                />
+              </div>
+              <nav class="run-actions" aria-label="This run">
+                <a class="button quiet" href={hrefOf({ page: 'lab', lab })}>
+                  ← Back to the lab
+                </a>
+                {data.shrunk !== undefined && (
+                  <a class="button" href={hrefOf({ ...route, run: { ...run, isShrunk: false } })}>
+                    View the whole run
+                  </a>
+                )}
+                {loadSteering && (
+                  <a
+                    class="button"
+                    href={hrefOf({ page: 'steer', lab, run, event: traceLengthAt(data, selected) })}
+                  >
+                    Steer from this event
+                  </a>
+                )}
+              </nav>
+            </>
+          );
+        }}
+      </Loaded>
+    </div>
+  );
+}
+
+function firstEventFrom({ events, start }: RunPageData, atMs: number): number {
+  const first = events.findIndex((event) => event.atMs >= atMs);
+  return first < 0 ? start : first;
+}
+
+/** The number of events of the trace up to one of the page, which also has a row for the violation. */
+function traceLengthAt({ finding, start }: RunPageData, event: number): number {
+  return finding !== undefined && event >= start ? event : event + 1;
+}

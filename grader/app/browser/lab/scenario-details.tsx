@@ -1,0 +1,150 @@
+/** One scenario in full: its failure or its measurements, what can be done with it, and its hints. */
+import '../../../viewer/run/browser/chart.css';
+import type { ComponentChildren } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { explainNotation } from '../../../results/legend.ts';
+import type { Chart, Finding, ScenarioResult } from '../../../results/report.ts';
+import { formatBareSeconds, plural } from '../../../results/text.ts';
+import { chartOf } from '../../../viewer/run/browser/chart.ts';
+import { blocksOf } from '../../../viewer/run/close-up.ts';
+import type { LabContent, LabSummary } from '../../course.ts';
+import { hrefOf } from '../../routes.ts';
+import { useApp } from '../context.ts';
+import { Embedded } from '../embedded.tsx';
+import { useHints } from './hints.tsx';
+import type { LabSession } from './session.ts';
+
+interface DetailsProps {
+  readonly lab: LabSummary;
+  readonly content: LabContent;
+  readonly session: LabSession;
+  readonly id: string;
+  readonly result: ScenarioResult | undefined;
+}
+
+export function ScenarioDetails({ lab, content, session, id, result }: DetailsProps) {
+  const { backend } = useApp();
+  const { firstBad, shrunk, chart, notes = [], withheld } = result ?? {};
+  const finding = shrunk?.finding ?? firstBad?.finding;
+  const hints = useHints({ lab: lab.slug, content, scenario: id, ruleId: finding?.ruleId });
+  const stubs = session.lastOutcome.value?.stubs;
+  const run = { scenario: id, seed: firstBad?.seed ?? 1, isShrunk: shrunk !== undefined };
+  const [name, ...demand] = (finding?.rule ?? withheld?.rule ?? '').split(': ');
+  return (
+    <div class="scenario-details">
+      {name && (
+        <p class="broken-rule">
+          <strong>{name}</strong> {demand.join(': ')}
+        </p>
+      )}
+      {finding && <p class="keeps-lines">{finding.evidence}</p>}
+      {stubs?.scenario === id && <p class="notice warning keeps-lines">{stubs.text}</p>}
+      {firstBad?.verdict === 'undecided' && (
+        <p class="notice warning keeps-lines">
+          Undecided: {firstBad.undecided}. That is no fault of your code, and is not scored as
+          passed.
+        </p>
+      )}
+      {finding?.lookAt && <p class="look-at">{finding.lookAt}</p>}
+      <div class="actions">
+        {lab.kind === 'simulation' && (
+          <a class="button" href={hrefOf({ page: 'run', lab: lab.slug, run })}>
+            View the run
+          </a>
+        )}
+        {hints.button}
+        <button type="button" class="button" onClick={() => session.test(id)}>
+          Test {id}
+        </button>
+        <span class="muted">{result && describeSeeds(result)}</span>
+      </div>
+      {hints.texts}
+      {chart && <Measurements chart={chart} />}
+      {finding && <Explanation finding={finding} legend={content.legend} />}
+      {notes.length > 0 && <Drawing text={notes.join('\n')} />}
+      {firstBad?.onServers && (
+        <Labelled label={firstBad.onServers.byHand ? 'Repair it by hand' : 'Look around'}>
+          <code>{`${backend.command} up ${lab.slug} ${id} --seed ${firstBad.seed}`}</code>
+          {firstBad.onServers.record && (
+            <p class="muted">The record of this run is in {firstBad.onServers.record}.</p>
+          )}
+        </Labelled>
+      )}
+    </div>
+  );
+}
+
+function describeSeeds({ states, firstBad, seedsRun, seedsPassed }: ScenarioResult): string {
+  if (states !== undefined) return plural(states, 'state');
+  if (firstBad === undefined) return `${plural(seedsRun, 'seed')} passed`;
+  return `seed ${firstBad.seed}; ${seedsPassed} of ${seedsRun} passed`;
+}
+
+/** How the failure came about. */
+function Explanation({
+  finding,
+  legend,
+}: { readonly finding: Finding } & Pick<LabContent, 'legend'>) {
+  const { evidence, picture = [], story = [] } = finding;
+  const notation = explainNotation(
+    legend.map(({ source, flags, text }) => ({ pattern: new RegExp(source, flags), text })),
+    [evidence, ...picture, ...story.map(({ text }) => text)],
+  );
+  const entries = story.map(({ atMs, text }) => ({ time: formatBareSeconds(atMs), text }));
+  return (
+    <>
+      {blocksOf(picture).map((block) =>
+        block.kind === 'drawing' ? <Drawing text={block.text} /> : <Timeline {...block} />,
+      )}
+      {entries.length > 0 && <Timeline title="Story" entries={entries} />}
+      {notation && <p class="muted notation">{notation}</p>}
+    </>
+  );
+}
+
+interface TimelineProps {
+  readonly title: string;
+  readonly entries: readonly { readonly time: string; readonly text: string }[];
+}
+
+function Timeline({ title, entries }: TimelineProps) {
+  return (
+    <Labelled label={title}>
+      <ol class="timeline">
+        {entries.map(({ time, text }) => (
+          <li>
+            <span class="muted">{time}</span> {text}
+          </li>
+        ))}
+      </ol>
+    </Labelled>
+  );
+}
+
+function Drawing({ text }: { readonly text: string }) {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must reach what scrolls
+    <pre class="scrolls text-drawing" tabIndex={0}>
+      {text}
+    </pre>
+  );
+}
+
+function Measurements({ chart }: { readonly chart: Chart }) {
+  return <Embedded element={useMemo(() => chartOf(chart), [chart])} />;
+}
+
+function Labelled({
+  label,
+  children,
+}: {
+  readonly label: string;
+  readonly children: ComponentChildren;
+}) {
+  return (
+    <div>
+      <h4>{label}</h4>
+      {children}
+    </div>
+  );
+}

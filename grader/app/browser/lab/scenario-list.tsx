@@ -1,0 +1,123 @@
+/** The parts of a lab with their scenarios. The selected scenario is unfolded. */
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { type PartResult, worstOf } from '../../../results/report.ts';
+import type { LabContent, LabSummary, PartOutline, ScenarioOutline } from '../../course.ts';
+import { Mark, type MarkKind } from '../marks.tsx';
+import { ScenarioDetails } from './scenario-details.tsx';
+import type { LabSession } from './session.ts';
+
+/** In a lab with more scenarios, only the part of the selected one is unfolded at first. */
+const UNFOLDED_SCENARIOS_MAX = 12;
+
+interface ListProps {
+  readonly lab: LabSummary;
+  readonly content: LabContent;
+  readonly session: LabSession;
+}
+
+export function ScenarioList(props: ListProps) {
+  const { parts } = props.content;
+  const reported = props.session.wholeReport.value?.parts ?? [];
+  // The student's own scenarios are a part that only a report knows of.
+  const ownParts = reported.filter(({ id }) => !parts.some((part) => part.id === id));
+  const isShort = parts.flatMap((part) => part.scenarios).length <= UNFOLDED_SCENARIOS_MAX;
+  return (
+    <>
+      {[...parts, ...ownParts].map((part) => (
+        <Part
+          key={part.id}
+          {...props}
+          part={part}
+          reported={reported.find(({ id }) => id === part.id)}
+          startsUnfolded={isShort}
+        />
+      ))}
+    </>
+  );
+}
+
+interface PartProps extends ListProps {
+  readonly part: PartOutline;
+  readonly reported: PartResult | undefined;
+  readonly startsUnfolded: boolean;
+}
+
+function Part({ part, reported, startsUnfolded, ...props }: PartProps) {
+  const { results, selected } = props.session;
+  const hasSelected = part.scenarios.some(({ id }) => id === selected.value);
+  const [isUnfolded, setUnfolded] = useState(startsUnfolded || hasSelected);
+  useEffect(() => {
+    if (hasSelected) setUnfolded(true);
+  }, [hasSelected, selected.value]);
+  const tested = part.scenarios.flatMap(({ id }) => results.value.get(id) ?? []);
+  const earned = tested.reduce(
+    (sum, result) => sum + result.earned,
+    reported?.explain?.earned ?? 0,
+  );
+  const worst = worstOf(tested.map(({ verdict }) => verdict));
+  const isBlocked = reported?.verdict === 'blocked' && tested.length === 0;
+  const isComplete = tested.length === part.scenarios.length && earned === part.points;
+  const partial: MarkKind = isBlocked ? 'blocked' : tested.length > 0 ? 'started' : 'untested';
+  const mark = worst !== 'passed' || isComplete ? worst : partial;
+  return (
+    <section class="part">
+      <h3>
+        <button
+          type="button"
+          class="list-row"
+          aria-expanded={isUnfolded}
+          onClick={() => setUnfolded(!isUnfolded)}
+        >
+          <Mark kind={mark} />
+          <span class="row-id">{part.id}</span>
+          <span>{part.title}</span>
+          <Points
+            earned={tested.length > 0 || reported ? earned : undefined}
+            points={part.points}
+          />
+        </button>
+      </h3>
+      {isUnfolded && isBlocked && (
+        <p class="part-note">This part runs once part {reported.blockedBy} has a point.</p>
+      )}
+      {isUnfolded && part.scenarios.length === 0 && (
+        <p class="part-note">The points of this part are for questions about your runs.</p>
+      )}
+      {isUnfolded &&
+        part.scenarios.map((scenario) => (
+          <Scenario key={scenario.id} {...props} scenario={scenario} />
+        ))}
+    </section>
+  );
+}
+
+function Scenario({ scenario, ...props }: ListProps & { readonly scenario: ScenarioOutline }) {
+  const { session } = props;
+  const { id, title, points } = scenario;
+  const result = session.results.value.get(id);
+  const isSelected = session.selected.value === id;
+  const isOutdated = result !== undefined && result.revision < session.revision.value;
+  const element = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (isSelected) element.current?.scrollIntoView({ block: 'nearest' });
+  }, [isSelected]);
+  const toggle = () => {
+    session.selected.value = isSelected ? undefined : id;
+  };
+  const mark = result?.verdict ?? 'untested';
+  return (
+    <div ref={element} class="scenario" data-scenario={id} data-outdated={isOutdated || undefined}>
+      <button type="button" class="list-row" aria-expanded={isSelected} onClick={toggle}>
+        <Mark kind={mark} label={isOutdated ? `${mark} before the last edit` : mark} />
+        <span class="row-id">{id}</span>
+        <span>{title}</span>
+        <Points earned={result?.earned} points={points} />
+      </button>
+      {isSelected && <ScenarioDetails {...props} id={id} result={result} />}
+    </div>
+  );
+}
+
+function Points({ earned, points }: { readonly earned?: number; readonly points: number }) {
+  return <span class="row-points">{points > 0 && `${earned ?? '–'}/${points}`}</span>;
+}

@@ -1,0 +1,129 @@
+/**
+ * The tests of one open lab. As in `lab test --watch`, a save tests the failing scenario first, and
+ * all scenarios once that one passes. A new test ends the one before it.
+ */
+import { batch, signal } from '@preact/signals';
+import type { GradingProgress } from '../../../grading/options.ts';
+import type { Report, ScenarioResult } from '../../../results/report.ts';
+import type { Backend, TestOutcome } from '../../backend.ts';
+
+export type Activity =
+  | { readonly kind: 'idle' }
+  | {
+      readonly kind: 'testing';
+      readonly only?: string;
+      readonly done: number;
+      readonly total: number;
+    }
+  | { readonly kind: 'shrinking'; readonly scenario: string }
+  | { readonly kind: 'error'; readonly error: unknown };
+
+export interface KeptResult extends ScenarioResult {
+  /** The `revision` of the code that was tested. */
+  readonly revision: number;
+}
+
+export interface SessionOptions {
+  readonly lab: string;
+  readonly backend: Pick<Backend, 'test'>;
+  /** Called after each test, which may have changed the student's points. */
+  readonly onTested: () => Promise<void>;
+}
+
+export class LabSession {
+  readonly activity = signal<Activity>({ kind: 'idle' });
+  /** Counts the changes of the code. A result of an earlier revision is out of date. */
+  readonly revision = signal(0);
+  readonly results = signal<ReadonlyMap<string, KeptResult>>(new Map());
+  readonly lastOutcome = signal<TestOutcome | undefined>(undefined);
+  /** The last report on all scenarios. Only that knows blocked parts, and points for answers. */
+  readonly wholeReport = signal<Report | undefined>(undefined);
+  /** The scenario whose details are shown. */
+  readonly selected = signal<string | undefined>(undefined);
+  readonly #options: SessionOptions;
+  #running: AbortController | undefined;
+
+  constructor(options: SessionOptions) {
+    this.#options = options;
+  }
+
+  markEdited(): void {
+    this.revision.value++;
+  }
+
+  /** Tests one scenario, or all. */
+  test(scenario?: string): Promise<void> {
+    return this.#start((signal) => this.#grade(scenario, signal));
+  }
+
+  /** Tests the selected scenario if it has failed, and everything unless it still fails. */
+  retest(): Promise<void> {
+    const focus = this.results.peek().get(this.selected.peek() ?? '');
+    if (focus === undefined || focus.verdict === 'passed') return this.test();
+    return this.#start(async (signal) => {
+      const { verdict } = await this.#grade(focus.id, signal);
+      if (verdict === 'passed') await this.#grade(undefined, signal);
+    });
+  }
+
+  stop(): void {
+    this.#running?.abort();
+    this.activity.value = { kind: 'idle' };
+  }
+
+  async #start(task: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+    this.#running?.abort();
+    this.#running = new AbortController();
+    const { signal } = this.#running;
+    const outcome = await task(signal).then(
+      (): Activity => ({ kind: 'idle' }),
+      (error): Activity => ({ kind: 'error', error }),
+    );
+    if (!signal.aborted) this.activity.value = outcome;
+  }
+
+  async #grade(only: string | undefined, signal: AbortSignal): Promise<Report> {
+    signal.throwIfAborted();
+    const { lab, backend, onTested } = this.#options;
+    const revision = this.revision.peek();
+    this.activity.value = { kind: 'testing', only, done: 0, total: 0 };
+    const onProgress = (progress: GradingProgress) => {
+      if (signal.aborted) return;
+      if (progress.type === 'scenario') this.#keep([progress.result], revision);
+      else if (progress.type === 'seeds')
+        this.activity.value = { kind: 'testing', only, done: progress.done, total: progress.total };
+      else if (progress.type === 'shrinking')
+        this.activity.value = { kind: 'shrinking', scenario: progress.scenario };
+    };
+    const chosen = only === undefined ? undefined : [only];
+    const outcome = await backend.test(lab, { only: chosen, signal, onProgress });
+    signal.throwIfAborted();
+    batch(() => this.#record(outcome, { isWhole: only === undefined, revision }));
+    await onTested();
+    return outcome.report;
+  }
+
+  #record(
+    outcome: TestOutcome,
+    { isWhole, revision }: { isWhole: boolean; revision: number },
+  ): void {
+    const { report } = outcome;
+    this.lastOutcome.value = outcome;
+    if (report.problems.length > 0) return;
+    const results = report.parts.flatMap((part) => part.scenarios);
+    if (isWhole) {
+      // A blocked part was not run, so its earlier results must go.
+      this.results.value = new Map();
+      this.wholeReport.value = report;
+      const first = (wanted: string) => results.find(({ verdict }) => verdict === wanted);
+      this.selected.value = (first('failed') ?? first('undecided'))?.id;
+    }
+    this.#keep(results, revision);
+  }
+
+  #keep(results: readonly ScenarioResult[], revision: number): void {
+    const kept = new Map(this.results.peek());
+    for (const result of results) kept.set(result.id, { ...result, revision });
+    this.results.value = kept;
+  }
+}

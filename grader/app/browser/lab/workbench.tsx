@@ -1,0 +1,152 @@
+/**
+ * The handout of a lab beside the state of its scenarios, and the editor if there is one. A narrow
+ * window shows one of them at a time.
+ */
+import { useState } from 'preact/hooks';
+import { CONTENT_PATHS, type LabContent, type LabSummary } from '../../course.ts';
+import { hrefOf, type Route } from '../../routes.ts';
+import { type EditorProps, type SourceLocation, useApp } from '../context.ts';
+import { ErrorNotice, fetchContent, Loaded, useAction, useLoading } from '../loading.tsx';
+import { Prose } from '../prose.tsx';
+import { ScrollPane } from '../scroll-pane.tsx';
+import { Clusters } from './clusters.tsx';
+import { Results } from './results.tsx';
+import type { LabSession } from './session.ts';
+
+type Pane = 'Handout' | 'Code' | 'Results';
+
+interface WorkbenchProps {
+  readonly lab: LabSummary;
+  readonly session: LabSession;
+  /** Undefined while another page covers this one. */
+  readonly route: Extract<Route, { page: 'lab' }> | undefined;
+  readonly isRunnable: boolean;
+  readonly isStarted: boolean;
+  readonly isConnected: boolean;
+  readonly startError: string | undefined;
+}
+
+export function Workbench(props: WorkbenchProps) {
+  const { lab, session, route, isRunnable, isStarted, isConnected } = props;
+  const { loadEditor } = useApp();
+  const content = useLoading(() => fetchContent<LabContent>(CONTENT_PATHS.lab(lab.slug)), []);
+  const [pane, setPane] = useState<Pane>('Handout');
+  const [location, setLocation] = useState<SourceLocation>();
+  const hasEditor = loadEditor !== undefined && isRunnable;
+  const panes: Pane[] = hasEditor ? ['Handout', 'Code', 'Results'] : ['Handout', 'Results'];
+  const onLocate = (place: SourceLocation) => {
+    setLocation(place);
+    setPane('Code');
+  };
+  const onSave = () => {
+    session.retest();
+    setPane('Results');
+  };
+  const layout = hasEditor ? 'editing' : isRunnable ? 'testing' : 'reading';
+  return (
+    <div class="page workbench" data-layout={layout} data-pane={pane} inert={route === undefined}>
+      {isRunnable && (
+        <div class="pane-switch segments">
+          {panes.map((name) => (
+            <button
+              key={name}
+              type="button"
+              aria-pressed={name === pane}
+              onClick={() => setPane(name)}
+            >
+              {name}
+            </button>
+          ))}
+        </div>
+      )}
+      <ScrollPane label="Handout" class="handout reading" isActive={route !== undefined}>
+        <WithoutTerminal lab={lab} />
+        <Loaded from={content}>
+          {({ handout }) => <Prose html={handout.html} place={route} />}
+        </Loaded>
+      </ScrollPane>
+      {hasEditor && (
+        <section class="code-pane" aria-label="Code">
+          {isStarted && (
+            <Editor {...{ lab, location, onSave }} onEdit={() => session.markEdited()} />
+          )}
+        </section>
+      )}
+      {isRunnable && (
+        <section class="results-pane" aria-label="Results">
+          {isStarted && content.status === 'loaded' && (
+            <Results
+              {...{ lab, session, isConnected }}
+              content={content.value}
+              onLocate={hasEditor ? onLocate : undefined}
+            />
+          )}
+          {!isStarted &&
+            (hasEditor ? <ErrorNotice message={props.startError} /> : <Start lab={lab} />)}
+        </section>
+      )}
+    </div>
+  );
+}
+
+function Editor(props: EditorProps) {
+  const { loadEditor } = useApp();
+  return (
+    <Loaded from={useLoading(async () => loadEditor?.(), [])} waiting="Loading the editor…">
+      {(Component) => Component && <Component {...props} />}
+    </Loaded>
+  );
+}
+
+/** Handouts name commands, so a reader who has no terminal needs to know what stands for them. */
+function WithoutTerminal({ lab: { kind } }: { readonly lab: LabSummary }) {
+  if (useApp().backend.command !== undefined) return null;
+  if (kind === 'simulation')
+    return (
+      <p class="notice">
+        This page needs no terminal: <b>Test</b> is <code>lab test</code>, and a failure has buttons
+        to view its run and for a hint. Your work stays in this browser, and its points are for
+        self-study.
+      </p>
+    );
+  return (
+    <p class="notice">
+      This lab needs {kind === 'servers' ? 'real servers' : 'the model checker'}. To do it,{' '}
+      <a href={hrefOf({ page: 'document', path: 'docs/students/getting-started.md' })}>
+        install the course
+      </a>
+      .
+    </p>
+  );
+}
+
+function Start({ lab }: { readonly lab: LabSummary }) {
+  const { backend, course, refreshProgress } = useApp();
+  const [perform, error] = useAction();
+  const earlier = course.labs.filter(({ slug }) => lab.buildsOn.includes(slug));
+  return (
+    <div class="results-body">
+      <Clusters lab={lab} />
+      <div class="placeholder">
+        <h2>You have not started this lab</h2>
+        <p class="muted">
+          Starting copies its skeleton to <code>work/{lab.slug}/</code>. Edit the files in your own
+          editor, and the results appear here.
+        </p>
+        <button
+          type="button"
+          class="button primary"
+          onClick={() => perform(() => backend.start(lab.slug).then(refreshProgress))}
+        >
+          Start the lab
+        </button>
+        {earlier.map(({ slug, title }) => (
+          <p key={slug} class="muted">
+            It builds on <a href={hrefOf({ page: 'lab', lab: slug })}>{title}</a>.
+          </p>
+        ))}
+        <ErrorNotice message={error} />
+      </div>
+    </div>
+  );
+}

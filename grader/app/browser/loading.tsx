@@ -1,0 +1,97 @@
+/** Loads values for components, and shows the wait or the error in their place. */
+import type { ComponentChildren } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+
+export type Loading<Value> =
+  | { readonly status: 'loading' }
+  | { readonly status: 'failed'; readonly message: string; readonly retry: () => void }
+  | { readonly status: 'loaded'; readonly value: Value };
+
+export const messageOf = (error: unknown) =>
+  error instanceof Error ? error.message : String(error);
+
+const contents = new Map<string, Promise<unknown>>();
+
+/** Fetches a file of `CONTENT_PATHS`, once. */
+export function fetchContent<Value>(path: string): Promise<Value> {
+  const content = contents.get(path) ?? fetchJson(path);
+  contents.set(path, content);
+  content.catch(() => contents.delete(path));
+  return content as Promise<Value>;
+}
+
+async function fetchJson(path: string): Promise<unknown> {
+  const response = await fetch(path).catch(() => {
+    throw new Error('The server of this page does not answer.');
+  });
+  if (response.status === 404) throw new Error('This course has no such page.');
+  if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
+  return response.json();
+}
+
+/** Calls `load` whenever an input changes. The last value stays until the next one is there. */
+export function useLoading<Value>(
+  load: () => Promise<Value>,
+  inputs: readonly unknown[],
+): Loading<Value> {
+  const [state, setState] = useState<Loading<Value>>({ status: 'loading' });
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    let isCurrent = true;
+    const retry = () => {
+      setState({ status: 'loading' });
+      setAttempt(attempt + 1);
+    };
+    load().then(
+      (value) => isCurrent && setState({ status: 'loaded', value }),
+      (error) => isCurrent && setState({ status: 'failed', message: messageOf(error), retry }),
+    );
+    return () => {
+      isCurrent = false;
+    };
+  }, [...inputs, attempt]);
+  return state;
+}
+
+interface LoadedProps<Value> {
+  readonly from: Loading<Value>;
+  /** What is being waited for. */
+  readonly waiting?: string;
+  readonly children: (value: Value) => ComponentChildren;
+}
+
+export function Loaded<Value>({ from, waiting = 'Loading…', children }: LoadedProps<Value>) {
+  if (from.status === 'loaded') return <>{children(from.value)}</>;
+  if (from.status === 'loading')
+    return (
+      <p class="placeholder waiting" role="status">
+        {waiting}
+      </p>
+    );
+  return (
+    <div class="placeholder">
+      <ErrorNotice message={from.message} />
+      <button type="button" class="button" onClick={from.retry}>
+        Try again
+      </button>
+    </div>
+  );
+}
+
+export function ErrorNotice({ message }: { readonly message: string | undefined }) {
+  return message === undefined ? null : (
+    <p class="notice error" role="alert">
+      {message}
+    </p>
+  );
+}
+
+/** Returns a function that runs what a student has asked for, and the error of its last call. */
+export function useAction(): [(action: () => Promise<unknown>) => void, string | undefined] {
+  const [message, setMessage] = useState<string>();
+  const perform = (action: () => Promise<unknown>) => {
+    setMessage(undefined);
+    action().catch((error) => setMessage(messageOf(error)));
+  };
+  return [perform, message];
+}

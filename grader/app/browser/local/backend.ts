@@ -1,0 +1,65 @@
+/** The backend of `lab open`: each method is one request to the server in `cli/open/`. */
+import type { Backend, TestOptions, TestOutcome } from '../../backend.ts';
+import type { TestMessage } from '../../protocol.ts';
+
+/** The addresses are relative, because the path of the page holds the server's token. */
+export async function request(
+  path: string,
+  body?: unknown,
+  signal?: AbortSignal,
+): Promise<Response> {
+  const init = body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) };
+  const response = await fetch(`api/${path}`, { ...init, signal }).catch(() => {
+    signal?.throwIfAborted();
+    throw new Error(ENDED);
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response;
+}
+
+const ENDED = 'The server of this page has ended. Start it again in the terminal.';
+
+const call = async (path: string, body?: unknown) => (await request(path, body)).json();
+
+export async function connectToServer(): Promise<Backend> {
+  return {
+    command: await call('command'),
+    progress: () => call('progress'),
+    followTrack: (name) => call('track', { name }),
+    start: (lab) => call(`labs/${lab}/start`, {}),
+    test,
+    readHint: (lab, hint) => call(`labs/${lab}/hints`, hint),
+    replay: (lab, run) => call(`labs/${lab}/replay`, run),
+    questions: {
+      ask: (lab) => call(`labs/${lab}/questions`, {}),
+      answer: (lab, attempt) => call(`labs/${lab}/answers`, attempt),
+    },
+    watch(lab, listener) {
+      const saves = new EventSource(`api/labs/${lab}/saves`);
+      saves.addEventListener('open', () => listener('connected'));
+      saves.addEventListener('message', () => listener('saved'));
+      saves.addEventListener('error', () => listener('disconnected'));
+      return () => saves.close();
+    },
+    clusters: () => call('clusters'),
+  };
+}
+
+async function test(lab: string, { only, signal, onProgress }: TestOptions): Promise<TestOutcome> {
+  const { body } = await request(`labs/${lab}/test`, { only }, signal);
+  const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
+  const read = () => reader?.read().catch(() => undefined);
+  let rest = '';
+  for (let chunk = await read(); chunk?.value !== undefined; chunk = await read()) {
+    const lines = (rest + chunk.value).split('\n');
+    rest = lines.pop() ?? '';
+    for (const line of lines) {
+      const message: TestMessage = JSON.parse(line);
+      if (message.type === 'outcome') return message.outcome;
+      if (message.type === 'error') throw new Error(message.text);
+      onProgress(message.progress);
+    }
+  }
+  signal.throwIfAborted();
+  throw new Error(ENDED);
+}

@@ -1,0 +1,30 @@
+/** Small signs of progress. Each has a shape and a name of its own, so colour is never needed. */
+
+const MARKS = {
+  passed: 'M4.8 8.3 7 10.5l4.2-4.8',
+  failed: 'M5.5 5.5l5 5m0-5-5 5',
+  undecided: 'M8 4.5v4.2m0 2.5v.1',
+  blocked: 'M5.2 8h5.6',
+  started: 'M8 1a7 7 0 0 1 0 14z',
+  untested: '',
+} as const;
+
+export type MarkKind = keyof typeof MARKS;
+
+export function Mark({ kind, label = kind }: { readonly kind: MarkKind; readonly label?: string }) {
+  return (
+    <svg class="status-mark" data-kind={kind} viewBox="0 0 16 16" role="img" aria-label={label}>
+      <circle cx="8" cy="8" r="7" />
+      <path d={MARKS[kind]} />
+    </svg>
+  );
+}
+
+/** A bar that repeats a figure beside it. */
+export function Meter({ value, max }: { readonly value: number; readonly max: number }) {
+  return (
+    <span class="meter" aria-hidden="true">
+      <span style={{ width: `${max === 0 ? 0 : (100 * value) / max}%` }} />
+    </span>
+  );
+}

@@ -1,0 +1,54 @@
+/**
+ * Finds sections for a query. The whole course is about a megabyte of text, so scanning it is
+ * quicker than loading an inverted index.
+ */
+import type { SearchEntry } from '../course.ts';
+
+const MATCHES_MAX = 20;
+const EXCERPT_BEFORE = 40;
+const EXCERPT_LENGTH = 170;
+
+export interface Match {
+  readonly entry: SearchEntry;
+  /** Text around the first hit. The parts at odd indices are hits. */
+  readonly excerpt: readonly string[];
+}
+
+/** The sections that have every word of the query, best first. Headings count most. */
+export function matchesOf(entries: readonly SearchEntry[], query: string): Match[] {
+  const words = query.split(/\s+/).filter(Boolean).map(escapePattern);
+  if (words.length === 0) return [];
+  const patterns = words.map((word) => new RegExp(word, 'gi'));
+  const phrase = new RegExp(words.join(' '), 'i');
+  const anyWord = new RegExp(`(${words.join('|')})`, 'i');
+  return entries
+    .map((entry) => ({ entry, score: scoreOf(entry, patterns, phrase) }))
+    .filter(({ score }) => score > 0)
+    .sort((a, b) => b.score - a.score)
+    .slice(0, MATCHES_MAX)
+    .map(({ entry }) => ({ entry, excerpt: excerptOf(entry.text, phrase, anyWord) }));
+}
+
+function scoreOf({ page, heading, text }: SearchEntry, words: RegExp[], phrase: RegExp): number {
+  const title = heading || page;
+  let score = (phrase.test(title) ? 8 : 0) + (phrase.test(text) ? 2 : 0);
+  for (const word of words) {
+    const countIn = (field: string) => field.match(word)?.length ?? 0;
+    const inText = Math.log2(1 + countIn(text));
+    const wordScore = (countIn(title) > 0 ? 6 : 0) + (countIn(page) > 0 ? 2 : 0) + inText;
+    if (wordScore === 0) return 0;
+    score += wordScore;
+  }
+  return score;
+}
+
+function excerptOf(text: string, phrase: RegExp, anyWord: RegExp): string[] {
+  const hit = text.search(phrase.test(text) ? phrase : anyWord);
+  const from = hit <= EXCERPT_BEFORE ? 0 : text.lastIndexOf(' ', hit - EXCERPT_BEFORE) + 1;
+  const to = Math.max(from + EXCERPT_LENGTH, hit + EXCERPT_BEFORE);
+  return `${from > 0 ? '…' : ''}${text.slice(from, to)}${to < text.length ? '…' : ''}`.split(
+    anyWord,
+  );
+}
+
+const escapePattern = (word: string) => word.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');

@@ -1,0 +1,24 @@
+/** A region that scrolls by itself, and that keys scroll as soon as it is shown. */
+import type { ComponentChildren } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+
+interface ScrollPaneProps {
+  readonly label: string;
+  readonly class: string;
+  /** The pane takes the focus when this becomes true. @default true */
+  readonly isActive?: boolean;
+  readonly children: ComponentChildren;
+}
+
+export function ScrollPane({ label, class: name, isActive = true, children }: ScrollPaneProps) {
+  const element = useRef<HTMLElement>(null);
+  useEffect(() => {
+    if (isActive) element.current?.focus({ preventScroll: true });
+  }, [isActive]);
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must reach what scrolls
+    <section ref={element} class={`scroll-pane ${name}`} aria-label={label} tabIndex={0}>
+      {children}
+    </section>
+  );
+}

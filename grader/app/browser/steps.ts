@@ -1,0 +1,51 @@
+/** A student's way through the course, as a list of steps with their points. Pure. */
+import type { Progress } from '../backend.ts';
+import type { Course, LabSummary } from '../course.ts';
+
+/** A lab, or those of its parts that a track asks for. */
+export interface CourseStep {
+  readonly lab: LabSummary;
+  readonly parts: readonly string[];
+  readonly points: number;
+  /** The sum of the best result of each part. */
+  readonly earned: number;
+  readonly status: 'new' | 'started' | 'done';
+}
+
+/** The steps of a track, or of the whole syllabus if there is no track of that name. */
+export function stepsOf(course: Course, progress: Progress, track?: string): CourseStep[] {
+  const steps = course.tracks.find(({ name }) => name === track)?.steps;
+  if (steps === undefined) return course.labs.map((lab) => stepOf(lab, progress));
+  return steps.flatMap(({ lab: slug, parts }) => {
+    const lab = course.labs.find((candidate) => candidate.slug === slug);
+    return lab === undefined ? [] : stepOf(lab, progress, parts);
+  });
+}
+
+function stepOf(lab: LabSummary, progress: Progress, ids?: readonly string[]): CourseStep {
+  const parts = lab.parts.filter(({ id }) => ids?.includes(id) ?? true);
+  const best = progress.labs[lab.slug]?.best.parts ?? {};
+  const points = parts.reduce((sum, part) => sum + part.points, 0);
+  const earned = parts.reduce((sum, part) => sum + Math.min(best[part.id] ?? 0, part.points), 0);
+  const isStarted = earned > 0 || progress.started.includes(lab.slug);
+  const status = earned === points ? 'done' : isStarted ? 'started' : 'new';
+  return { lab, parts: parts.map(({ id }) => id), points, earned, status };
+}
+
+/**
+ * The step to work on: that of the lab `current` if it is unfinished, and else the first unfinished
+ * one of the track. Without a track, the syllabus goes on after `current`.
+ */
+export function nextStepOf(
+  course: Course,
+  progress: Progress,
+  current = progress.last,
+): CourseStep | undefined {
+  const steps = stepsOf(course, progress, progress.track);
+  const position = steps.findIndex(({ lab }) => lab.slug === current);
+  const isOpen = ({ status }: CourseStep) => status !== 'done';
+  const here = steps[position];
+  if (here !== undefined && isOpen(here)) return here;
+  const isOnTrack = course.tracks.some(({ name }) => name === progress.track);
+  return steps.slice(isOnTrack ? 0 : position + 1).find(isOpen) ?? steps.find(isOpen);
+}

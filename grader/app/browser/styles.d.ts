@@ -1,0 +1,2 @@
+/** The bundler collects imported styles into `main.css`. */
+declare module '*.css';

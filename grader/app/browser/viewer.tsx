@@ -1,0 +1,42 @@
+/** The parts of `viewer/` as components. They draw into their element themselves, without Preact. */
+import '../../viewer/run/browser/page.css';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import type { Grid } from '../../trace/state-picture.ts';
+import { showDiagram } from '../../viewer/run/browser/diagram-view.ts';
+import { type RunViewOptions, showRun } from '../../viewer/run/browser/run-view.ts';
+import { StatePictureView } from '../../viewer/run/browser/state-picture.ts';
+import type { RunPageData } from '../../viewer/run/data.ts';
+import { Embedded } from './embedded.tsx';
+
+interface RunProps extends RunViewOptions {
+  readonly data: RunPageData;
+}
+
+/** The whole view, as `lab view` shows it. It keeps its own selection, which begins at `selected`. */
+export function RunView({ data, ...options }: RunProps) {
+  const element = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (element.current) return showRun(element.current, data, options);
+  }, [data]);
+  return <div ref={element} />;
+}
+
+/** The diagram alone. It fills the height of its parent, and without `selected` shows the end. */
+export function RunDiagram({ data, selected = data.start, onSelect }: RunProps) {
+  const element = useRef<HTMLDivElement>(null);
+  const select = useRef<(event: number) => void>(undefined);
+  const listener = useRef(onSelect);
+  listener.current = onSelect;
+  useLayoutEffect(() => {
+    if (element.current)
+      select.current = showDiagram(element.current, data, (event) => listener.current?.(event));
+  }, [data]);
+  useLayoutEffect(() => select.current?.(selected), [data, selected]);
+  return <div ref={element} />;
+}
+
+export function StatePicture({ picture }: { readonly picture: Grid | undefined }) {
+  const view = useMemo(() => new StatePictureView(), []);
+  useLayoutEffect(() => view.show(picture), [picture]);
+  return <Embedded element={view.element} />;
+}

@@ -1,0 +1,181 @@
+/** Makes the content files that `course.ts` describes, from labs and the Markdown of a course. */
+import { posix } from 'node:path';
+import { parseHints } from '../lab/hints.ts';
+import { isOnServers, isSimulated, type Lab, pointsOfPart } from '../lab/lab.ts';
+import { legendOf } from '../lab/load.ts';
+import { hoursOf, loadStep, prerequisitesOf, tracks } from '../lab/tracks.ts';
+import { decodeText } from '../os/files.ts';
+import { hasQuestions } from '../questions/sheet.ts';
+import {
+  CONTENT_PATHS,
+  type Course,
+  type LabContent,
+  type LabSummary,
+  type Page,
+  type SearchEntry,
+  type TrackSummary,
+} from './course.ts';
+import { type RenderedMarkdown, renderMarkdown, renderSource } from './markdown.ts';
+import { hrefOf, type Route } from './routes.ts';
+
+export interface CourseSource {
+  readonly labs: readonly Lab[];
+  /** The files of the course by their paths, with `/`. `keys` must name the pages of the manual. */
+  readonly files: { keys(): Iterable<string>; get(path: string): Buffer | undefined };
+}
+
+const MANUAL_PAGE = /^docs\/.*\.md$/;
+const HANDOUT = /^(?:labs|outages)\/([^/]+)\/README\.md$/;
+/** A link to such a file gets a page. Solutions and hidden scenarios never do. */
+const SOURCE_FILE = /^(?:labs|outages|grader|docs)\/(?!.*\bhidden\b).*\.(?:ts|tla|cfg|json|sql)$/;
+const IMAGE = /\.(?:png|jpe?g|gif|webp)$/;
+
+/** Returns the contents of each file, by its path below the root of the application. */
+export async function contentFiles(source: CourseSource): Promise<Map<string, Buffer>> {
+  const content = new Content(source);
+  for (const lab of source.labs) await content.addLab(lab);
+  const pages = [...source.files.keys()].filter((path) => MANUAL_PAGE.test(path)).sort();
+  const slugs = source.labs.map(({ slug }) => slug);
+  const course: Course = {
+    labs: source.labs.map((lab) => summaryOf(lab, slugs, content.folderOf(lab))),
+    tracks: await tracksAmong(slugs),
+    manual: pages.map((path) => ({ path, title: content.addManualPage(path).title })),
+  };
+  content.put(CONTENT_PATHS.course, course);
+  content.put(CONTENT_PATHS.search, content.searchEntries);
+  return content.files;
+}
+
+function summaryOf(lab: Lab, slugs: readonly string[], folder: string): LabSummary {
+  const { slug, title, summary, hours, entry } = lab;
+  return {
+    slug,
+    title,
+    summary,
+    hours,
+    entry,
+    kind: isSimulated(lab) ? 'simulation' : isOnServers(lab) ? 'servers' : 'specification',
+    isOutage: folder.startsWith('outages/'),
+    buildsOn: prerequisitesOf(lab).filter((other) => slugs.includes(other)),
+    hasQuestions: hasQuestions(lab),
+    parts: lab.parts.map((part) => ({ id: part.id, points: pointsOfPart(part) })),
+  };
+}
+
+function tracksAmong(slugs: readonly string[]): Promise<TrackSummary[]> {
+  const complete = tracks.filter(({ steps }) => steps.every(({ lab }) => slugs.includes(lab)));
+  return Promise.all(
+    complete.map(async ({ name, summary, steps }) => {
+      const loaded = await Promise.all(steps.map(loadStep));
+      const outline = loaded.map(({ lab, parts }) => ({
+        lab: lab.slug,
+        parts: parts.map(({ id }) => id),
+      }));
+      return { name, summary, hours: hoursOf(loaded), steps: outline };
+    }),
+  );
+}
+
+/** Renders pages, and collects them with all that they link to. */
+class Content {
+  readonly files = new Map<string, Buffer>();
+  readonly searchEntries: SearchEntry[] = [];
+  readonly #source: CourseSource;
+
+  constructor(source: CourseSource) {
+    this.#source = source;
+  }
+
+  put(path: string, value: Course | LabContent | Page | readonly SearchEntry[]): void {
+    this.files.set(path, Buffer.from(JSON.stringify(value)));
+  }
+
+  folderOf({ slug }: Lab): string {
+    return this.#source.files.get(`outages/${slug}/lab.ts`) ? `outages/${slug}` : `labs/${slug}`;
+  }
+
+  async addLab(lab: Lab): Promise<void> {
+    const folder = this.folderOf(lab);
+    const handout = this.#render(
+      `${folder}/README.md`,
+      this.#text(`${folder}/README.md`, lab.title),
+    );
+    this.#index(lab.title, handout, (section) => ({ page: 'lab', lab: lab.slug, section }));
+    const hints = [`${posix.dirname(folder)}/hints.md`, `${folder}/hints.md`].flatMap((path) =>
+      [...parseHints(this.#text(path))].map(([key, stages]) => {
+        return [key, stages.map((text) => this.#render(path, text).html)];
+      }),
+    );
+    const legend = await legendOf(lab);
+    this.put(CONTENT_PATHS.lab(lab.slug), {
+      handout: { title: lab.title, html: handout.html },
+      parts: lab.parts.map((part) => ({
+        id: part.id,
+        title: part.title,
+        points: pointsOfPart(part),
+        scenarios: part.scenarios.map(({ id, title, points }) => ({ id, title, points })),
+      })),
+      hints: Object.fromEntries(hints),
+      legend: legend.map(({ pattern: { source, flags }, text }) => ({ source, flags, text })),
+    });
+  }
+
+  addManualPage(path: string): Page {
+    const rendered = this.#render(path, this.#text(path));
+    const page = { title: rendered.title || path, html: rendered.html };
+    this.#index(page.title, rendered, (section) => ({ page: 'document', path, section }));
+    this.put(CONTENT_PATHS.document(path), page);
+    return page;
+  }
+
+  /** A missing file is empty, or has only the heading `title`. */
+  #text(path: string, title?: string): string {
+    const bytes = this.#source.files.get(path);
+    if (bytes !== undefined) return decodeText(bytes);
+    return title === undefined ? '' : `# ${title}`;
+  }
+
+  #index(page: string, { sections }: RenderedMarkdown, routeTo: (section?: string) => Route): void {
+    for (const { heading, anchor, text } of sections)
+      this.searchEntries.push({ href: hrefOf(routeTo(anchor || undefined)), page, heading, text });
+  }
+
+  #render(from: string, text: string): RenderedMarkdown {
+    return renderMarkdown(text, (target, kind) => {
+      // An image from another host would tell that host who reads the page.
+      if (/^[a-z]+:|^\/\//i.test(target)) return kind === 'link' ? target : undefined;
+      const [relative = '', section] = target.split('#').map(decodeLeniently);
+      const path = relative === '' ? from : posix.join(posix.dirname(from), relative);
+      if (path.startsWith('..')) return undefined;
+      return kind === 'image' ? this.#addImage(path) : this.#hrefTo(path, section);
+    });
+  }
+
+  #addImage(path: string): string | undefined {
+    const bytes = IMAGE.test(path) ? this.#source.files.get(path) : undefined;
+    if (bytes === undefined) return undefined;
+    this.files.set(CONTENT_PATHS.image(path), bytes);
+    return encodeURI(CONTENT_PATHS.image(path));
+  }
+
+  #hrefTo(path: string, section: string | undefined): string | undefined {
+    const lab = this.#source.labs.find(({ slug }) => slug === HANDOUT.exec(path)?.[1]);
+    if (lab !== undefined) return hrefOf({ page: 'lab', lab: lab.slug, section });
+    const isSource = SOURCE_FILE.test(path);
+    if (!(isSource || MANUAL_PAGE.test(path)) || !this.#source.files.get(path)) return undefined;
+    if (isSource && !this.files.has(CONTENT_PATHS.document(path)))
+      this.put(CONTENT_PATHS.document(path), {
+        title: path,
+        html: renderSource(path, this.#text(path)),
+      });
+    return hrefOf({ page: 'document', path, section });
+  }
+}
+
+function decodeLeniently(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}

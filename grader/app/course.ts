@@ -1,0 +1,87 @@
+/**
+ * The content of the application: all that is the same for every student. It is plain JSON at fixed
+ * paths, so the local server and a static site deliver the same files. `content.ts` makes them.
+ */
+import type { LegendEntry } from '../results/legend.ts';
+
+export const CONTENT_PATHS = {
+  course: 'content/course.json',
+  search: 'content/search.json',
+  lab: (slug: string) => `content/labs/${slug}.json`,
+  /** A page of the manual, or a source file that a page links to, by its path in the course. */
+  document: (path: string) => `content/documents/${path}.json`,
+  image: (path: string) => `content/images/${path}`,
+} as const;
+
+/** Markup that was rendered from the course's Markdown. Text of a submission is never of this type. */
+export type Html = string & { readonly isHtml: true };
+
+export interface Course {
+  /** In the order of the syllabus. */
+  readonly labs: readonly LabSummary[];
+  readonly tracks: readonly TrackSummary[];
+  readonly manual: readonly { readonly path: string; readonly title: string }[];
+}
+
+export interface LabSummary {
+  readonly slug: string;
+  readonly title: string;
+  readonly summary: string;
+  readonly hours: string;
+  readonly kind: 'simulation' | 'specification' | 'servers';
+  readonly isOutage: boolean;
+  /** The file that a student opens first. */
+  readonly entry: string;
+  /** The slugs of the labs to do first. */
+  readonly buildsOn: readonly string[];
+  readonly hasQuestions: boolean;
+  readonly parts: readonly { readonly id: string; readonly points: number }[];
+}
+
+export interface TrackSummary {
+  readonly name: string;
+  readonly summary: string;
+  readonly hours: string;
+  readonly steps: readonly { readonly lab: string; readonly parts: readonly string[] }[];
+}
+
+export interface LabContent {
+  readonly handout: Page;
+  readonly parts: readonly PartOutline[];
+  /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
+  readonly hints: Readonly<Record<string, readonly Html[]>>;
+  readonly legend: readonly PlainLegendEntry[];
+}
+
+/** JSON has no regular expressions, so the pattern is stored as its source and flags. */
+export interface PlainLegendEntry extends Omit<LegendEntry, 'pattern'> {
+  readonly source: string;
+  readonly flags: string;
+}
+
+export interface PartOutline {
+  readonly id: string;
+  readonly title: string;
+  readonly points: number;
+  readonly scenarios: readonly ScenarioOutline[];
+}
+
+export interface ScenarioOutline {
+  readonly id: string;
+  readonly title: string;
+  readonly points: number;
+}
+
+export interface Page {
+  readonly title: string;
+  readonly html: Html;
+}
+
+/** One section of a handout or of the manual. */
+export interface SearchEntry {
+  readonly href: string;
+  readonly page: string;
+  /** Empty for the text before the first heading. */
+  readonly heading: string;
+  readonly text: string;
+}

@@ -1,0 +1,114 @@
+/**
+ * Renders the Markdown of handouts, hints and the manual. The only markup that passes through is
+ * `<br>`, which tables need. Anything else that looks like HTML is shown as text.
+ */
+import MarkdownIt, { type Token } from 'markdown-it';
+import type { Html } from './course.ts';
+import { highlight } from './highlight.ts';
+
+export interface Section {
+  /** Empty for the text before the first heading below the title. */
+  readonly heading: string;
+  readonly anchor: string;
+  readonly text: string;
+}
+
+export interface RenderedMarkdown {
+  readonly title: string;
+  readonly html: Html;
+  readonly sections: readonly Section[];
+}
+
+/** Maps the target of a link or an image to its address. Without one, only its text is shown. */
+export type ResolveLink = (target: string, kind: 'link' | 'image') => string | undefined;
+
+const markdown = new MarkdownIt({ html: true });
+const { escapeHtml } = markdown.utils;
+markdown.set({
+  highlight: (code, language) => (language === 'ts' ? highlight(code, escapeHtml) : ''),
+});
+const { rules } = markdown.renderer;
+
+rules.html_inline = (tokens, i) => renderHtml(tokens[i]?.content ?? '');
+rules.html_block = rules.html_inline;
+// What may scroll sideways must be reachable with the keyboard.
+rules.table_open = () => '<div class="scrolls" tabindex="0"><table>';
+rules.table_close = () => '</table></div>';
+
+function renderHtml(html: string): string {
+  const visible = html.replaceAll(/<!--[\s\S]*?-->/g, '');
+  return /^<br ?\/?>$/.test(visible) ? '<br>' : escapeHtml(visible);
+}
+
+export function renderMarkdown(text: string, resolve: ResolveLink): RenderedMarkdown {
+  const tokens = markdown.parse(text, {});
+  for (const { children } of tokens) resolveLinks(children ?? [], resolve);
+  const { title, sections } = anchorHeadings(tokens);
+  const html = markdown.renderer.render(tokens, markdown.options, {});
+  return { title, sections, html: html.replaceAll('<pre>', '<pre tabindex="0">') as Html };
+}
+
+/** Renders a source file as a page. */
+export function renderSource(path: string, code: string): Html {
+  const body = path.endsWith('.ts') ? highlight(code, escapeHtml) : escapeHtml(code);
+  return `<h1>${escapeHtml(path)}</h1><pre tabindex="0"><code>${body}</code></pre>` as Html;
+}
+
+function resolveLinks(inline: readonly Token[], resolve: ResolveLink): void {
+  let isDead = false;
+  for (const token of inline) {
+    if (token.type === 'link_open') {
+      const href = resolve(String(token.attrGet('href')), 'link');
+      isDead = href === undefined;
+      token.hidden = isDead;
+      token.attrSet('href', href ?? '');
+      if (!href?.startsWith('#')) token.attrSet('target', '_blank');
+    } else if (token.type === 'link_close') token.hidden = isDead;
+    else if (token.type === 'image') {
+      const source = resolve(String(token.attrGet('src')), 'image');
+      if (source === undefined) token.type = 'text';
+      else token.attrSet('src', source);
+    }
+  }
+}
+
+/** Gives each heading the anchor that GitHub gives it, and collects the text below it. */
+function anchorHeadings(tokens: readonly Token[]): Omit<RenderedMarkdown, 'html'> {
+  let title = '';
+  let section = { heading: '', anchor: '', text: '' };
+  const sections = [section];
+  const anchors = new Set<string>();
+  for (const [i, token] of tokens.entries()) {
+    const opener = tokens[i - 1];
+    if (opener?.type !== 'heading_open') {
+      if (token.type === 'inline' || token.type === 'fence') section.text += ` ${textOf(token)}`;
+      continue;
+    }
+    const heading = textOf(token);
+    const base = heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-');
+    let anchor = base;
+    for (let repeat = 1; anchors.has(anchor); repeat++) anchor = `${base}-${repeat}`;
+    anchors.add(anchor);
+    // An id could collide with one of the application.
+    opener.attrSet('data-section', anchor);
+    if (opener.tag === 'h1' && title === '') title = heading;
+    else {
+      section = { heading, anchor, text: '' };
+      sections.push(section);
+    }
+  }
+  for (const each of sections) each.text = each.text.replaceAll(/\s+/g, ' ').trim();
+  return { title, sections };
+}
+
+function textOf({ children, content }: Token): string {
+  const isText = ({ type }: Token) => type === 'text' || type === 'code_inline';
+  const isBreak = ({ type }: Token) => type.endsWith('break') || type === 'html_inline';
+  const texts = children?.map((child) =>
+    isText(child) ? child.content : isBreak(child) ? ' ' : '',
+  );
+  return texts?.join('') ?? content;
+}

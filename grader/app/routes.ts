@@ -1,0 +1,76 @@
+/**
+ * The addresses of the application. They are fragments, so they work on any static host and below
+ * any path.
+ */
+import type { RunChoice } from './backend.ts';
+
+export type Route =
+  | { readonly page: 'course' }
+  | { readonly page: 'document'; readonly path: string; readonly section?: string | undefined }
+  | { readonly page: 'lab'; readonly lab: string; readonly section?: string | undefined }
+  | RunRoute
+  /** With `run`, steering begins in that run, after `event` events of its trace. */
+  | {
+      readonly page: 'steer';
+      readonly lab: string;
+      readonly run?: RunChoice | undefined;
+      readonly event?: number | undefined;
+    };
+
+export interface RunRoute {
+  readonly page: 'run';
+  readonly lab: string;
+  readonly run: RunChoice;
+  /** The virtual time to open at. @default where the rule broke */
+  readonly atMs?: number | undefined;
+}
+
+export function hrefOf(route: Route): string {
+  switch (route.page) {
+    case 'course':
+      return '#/course';
+    case 'document':
+      return withQuery(`#/read/${route.path}`, { section: route.section });
+    case 'lab':
+      return withQuery(`#/labs/${route.lab}`, { section: route.section });
+    case 'run':
+      return withQuery(`#/labs/${route.lab}/run`, { ...queryOf(route.run), at: route.atMs });
+    case 'steer':
+      return withQuery(`#/labs/${route.lab}/steer`, { ...queryOf(route.run), event: route.event });
+  }
+}
+
+/** Undefined if the fragment is no address of a page. */
+export function routeOf(fragment: string): Route | undefined {
+  const [path = '', search] = fragment.replace(/^#\/?/, '').split('?');
+  const query = new URLSearchParams(search);
+  const section = query.get('section') ?? undefined;
+  if (path === 'course') return { page: 'course' };
+  const [, file] = /^read\/((?:[\w-]+\/)*\w[\w.-]*)$/.exec(path) ?? [];
+  if (file !== undefined) return { page: 'document', path: file, section };
+  const [, lab, page] = /^labs\/([\w-]+)(?:\/(run|steer))?$/.exec(path) ?? [];
+  if (lab === undefined) return undefined;
+  if (page === undefined) return { page: 'lab', lab, section };
+  const scenario = query.get('scenario');
+  const seed = countIn(query, 'seed') ?? 1;
+  const run = scenario === null ? undefined : { scenario, seed, isShrunk: query.has('shrunk') };
+  if (page === 'steer') return { page, lab, run, event: countIn(query, 'event') };
+  return run && { page: 'run', lab, run, atMs: countIn(query, 'at') };
+}
+
+type Query = Readonly<Record<string, string | number | undefined>>;
+
+const queryOf = (run: RunChoice | undefined): Query =>
+  run ? { scenario: run.scenario, seed: run.seed, shrunk: run.isShrunk ? 1 : undefined } : {};
+
+function withQuery(path: string, query: Query): string {
+  const pairs = Object.entries(query).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name}=${encodeURIComponent(value)}`,
+  );
+  return pairs.length === 0 ? path : `${path}?${pairs.join('&')}`;
+}
+
+function countIn(query: URLSearchParams, name: string): number | undefined {
+  const text = query.get(name) ?? '';
+  return /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+}

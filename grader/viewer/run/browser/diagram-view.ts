@@ -1,0 +1,46 @@
+/** The diagram of a run without the rest of its view, for a page that brings its own controls. */
+import type { RunPageData } from '../data.ts';
+import { laneHeaders } from './controls.ts';
+import { Diagram } from './diagram.ts';
+import { initialFilters, layoutOf } from './filters.ts';
+import { RunModel } from './run.ts';
+
+const STEPS: Readonly<Record<string, 1 | -1>> = { ArrowDown: 1, ArrowUp: -1 };
+
+/**
+ * Fills `element` with the diagram, and returns a function that selects an event. `onSelect` is told
+ * what the reader clicks on or steps to, and decides whether to select it.
+ */
+export function showDiagram(
+  element: HTMLElement,
+  data: RunPageData,
+  onSelect: (event: number) => void,
+): (event: number) => void {
+  const run = new RunModel(data);
+  const filters = initialFilters(run);
+  filters.groups.add('timers');
+  let layout = layoutOf(run, filters);
+  let selected = data.start;
+  const onChange = () => {
+    layout = layoutOf(run, filters);
+    select(selected);
+  };
+  const diagram = new Diagram(run, laneHeaders({ run, filters, onChange }), { choose: onSelect });
+  const select = (event: number) => {
+    selected = event;
+    diagram.show({ ...layout, past: undefined, selected });
+    diagram.reveal(selected, 0.7);
+  };
+  diagram.element.addEventListener('keydown', (event) => {
+    const by = STEPS[event.key];
+    const next = by && layout.rows.neighbourOf(selected, by);
+    if (next === undefined) return;
+    event.preventDefault();
+    onSelect(next);
+  });
+  const hadFocus = element.contains(document.activeElement);
+  element.classList.add('viewer', 'run-diagram');
+  element.replaceChildren(diagram.element);
+  if (hadFocus) diagram.element.focus();
+  return select;
+}

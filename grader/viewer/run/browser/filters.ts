@@ -1,0 +1,69 @@
+/** What the reader has chosen to see of a run, and the layout of the diagram that follows from it. */
+import {
+  type Arrow,
+  arrowsOf,
+  type Band,
+  bandsOf,
+  type ClientOperation,
+  type Group,
+  operationsOf,
+  Rows,
+} from './model.ts';
+import type { RunModel } from './run.ts';
+
+/** With more lanes than this, there is no space left for the text of events. */
+const NODES_MAX = 10;
+
+export interface Filters {
+  readonly groups: Set<Group>;
+  readonly nodes: Set<number>;
+  /** The RPC method to show; '' shows all. */
+  method: string;
+  /** In lower case; '' for no search. */
+  query: string;
+  showsOnlyMatches: boolean;
+  dimsUnrelated: boolean;
+}
+
+/** Everything in the diagram that is independent of the selected event. */
+export interface Layout {
+  readonly rows: Rows;
+  readonly arrows: readonly Arrow[];
+  readonly bands: readonly Band[];
+  readonly operations: readonly ClientOperation[];
+  /** The indices of the events that match the search. */
+  readonly matches: ReadonlySet<number>;
+  /** The lanes that are shown. All others are collapsed. */
+  readonly nodes: ReadonlySet<number>;
+}
+
+/**
+ * Timers and disk operations are hidden at first, but a run without messages shows its disk. A large
+ * cluster shows only the nodes that the finding mentions.
+ */
+export function initialFilters({ data }: RunModel): Filters {
+  const groups = new Set<Group>(['messages', 'clients', 'faults', 'states', 'outputs']);
+  if (data.events.every(({ messageId }) => messageId === undefined)) groups.add('disk');
+  const mentioned = data.finding?.nodes ?? [];
+  const isCrowded = data.nodes.length > NODES_MAX && mentioned.length > 0;
+  const nodes = new Set(isCrowded ? mentioned : data.nodes.keys());
+  return { groups, nodes, method: '', query: '', showsOnlyMatches: false, dimsUnrelated: false };
+}
+
+export function layoutOf(run: RunModel, filters: Filters): Layout {
+  const { groups, nodes, method, query, showsOnlyMatches } = filters;
+  const matches = new Set<number>();
+  if (query !== '')
+    for (const [i, text] of run.texts.entries())
+      if (text.toLowerCase().includes(query)) matches.add(i);
+  const only = showsOnlyMatches && query !== '' ? matches : undefined;
+  const rows = new Rows(run, { groups, nodes, method, only });
+  return {
+    rows,
+    arrows: arrowsOf(run, rows),
+    bands: bandsOf(run, rows),
+    operations: operationsOf(run, rows),
+    matches,
+    nodes,
+  };
+}

@@ -1,0 +1,227 @@
+/**
+ * The whole view of a run: filters on top, the diagram with the state picture, and the finding
+ * beside it. The page of `lab view` and the application both show it.
+ */
+import { createElement } from '../../shared/browser/dom.ts';
+import type { RunPageData } from '../data.ts';
+import { focusChips, groupChips, laneHeaders, methodSelect, searchField } from './controls.ts';
+import { Diagram } from './diagram.ts';
+import { type Filters, initialFilters, type Layout, layoutOf } from './filters.ts';
+import { findingView } from './finding.ts';
+import { pictureAt } from './frames.ts';
+import { Minimap } from './minimap.ts';
+import { eventView, helpView } from './panel.ts';
+import { Player } from './player.ts';
+import { RunModel } from './run.ts';
+import { StatePictureView } from './state-picture.ts';
+
+export interface RunViewOptions {
+  /** The index of the event to begin with. @default where the rule broke */
+  readonly selected?: number | undefined;
+  readonly onSelect?: ((event: number) => void) | undefined;
+}
+
+/** Fills `element` with the view, which takes the keys of the whole page. Returns its remover. */
+export function showRun(
+  element: HTMLElement,
+  data: RunPageData,
+  options: RunViewOptions = {},
+): () => void {
+  const view = new RunView(element, data, options);
+  return () => view.remove();
+}
+
+class RunView {
+  readonly #element: HTMLElement;
+  readonly #run: RunModel;
+  readonly #filters: Filters;
+  readonly #onSelect: RunViewOptions['onSelect'];
+  readonly #diagram: Diagram;
+  readonly #minimap: Minimap;
+  readonly #search: HTMLElement;
+  readonly #picture = new StatePictureView();
+  readonly #player = new Player((step) => this.#advance(step));
+  readonly #detail = createElement('section', 'event');
+  readonly #count = createElement('span', 'count');
+  readonly #help = helpView();
+  readonly #resizes = new ResizeObserver(() => this.#drawMinimap());
+  readonly #listeners = new AbortController();
+  #layout: Layout;
+  #selected: number;
+
+  constructor(element: HTMLElement, data: RunPageData, { selected, onSelect }: RunViewOptions) {
+    this.#element = element;
+    this.#run = new RunModel(data);
+    this.#filters = initialFilters(this.#run);
+    this.#layout = layoutOf(this.#run, this.#filters);
+    this.#selected = selected ?? data.start;
+    this.#onSelect = onSelect;
+    const controls = { run: this.#run, filters: this.#filters, onChange: () => this.#refresh() };
+    this.#diagram = new Diagram(this.#run, laneHeaders(controls), {
+      choose: this.#select,
+      scroll: () => this.#minimap.showViewport(this.#diagram.visibleRows),
+    });
+    this.#minimap = new Minimap(this.#run, (row) => this.#diagram.scrollTo(row));
+    this.#search = searchField(controls);
+    this.#detail.tabIndex = 0;
+    this.#detail.setAttribute('aria-live', 'polite');
+
+    const tools = [groupChips(controls), methodSelect(controls), this.#search];
+    const picture = data.frames ? [this.#picture.element] : [];
+    element.classList.add('viewer', 'run-view');
+    element.replaceChildren(
+      headerView(data),
+      createElement(
+        'div',
+        'bar',
+        ...tools,
+        ...focusChips(controls),
+        this.#player.button,
+        this.#count,
+      ),
+      createElement('div', 'stage', this.#diagram.element, ...picture),
+      this.#minimap.element,
+      createElement('div', 'panel', findingView(data, this.#select), this.#detail, this.#help),
+    );
+    this.#listen();
+    this.#drawAll();
+    this.#diagram.reveal(this.#selected, 0.7);
+    this.#minimap.showViewport(this.#diagram.visibleRows);
+    this.#diagram.element.focus({ preventScroll: true });
+  }
+
+  remove(): void {
+    this.#player.pause();
+    this.#listeners.abort();
+    this.#resizes.disconnect();
+    this.#element.replaceChildren();
+  }
+
+  #listen(): void {
+    const { signal } = this.#listeners;
+    this.#resizes.observe(this.#minimap.element);
+    const scheme = matchMedia('(prefers-color-scheme: dark)');
+    scheme.addEventListener('change', () => this.#drawMinimap(), { signal });
+    this.#search.addEventListener('input', () => this.#selectNextMatch(this.#selected - 1));
+    this.#search.addEventListener('keydown', ({ key }) => {
+      if (key === 'Enter') this.#selectNextMatch(this.#selected);
+      if (key === 'Escape') this.#diagram.element.focus();
+    });
+    const actions = this.#keyActions();
+    const onKey = (event: KeyboardEvent) => {
+      const action = actions[event.key];
+      if (action === undefined || isForOtherControl(event)) return;
+      event.preventDefault();
+      action();
+    };
+    document.addEventListener('keydown', onKey, { signal });
+  }
+
+  #keyActions(): Readonly<Record<string, () => void>> {
+    const { events, data } = this.#run;
+    const press = (id: string) => this.#element.querySelector<HTMLElement>(`#${id}`)?.click();
+    const isSameNode = (i: number) => events[i]?.lane === events[this.#selected]?.lane;
+    return {
+      ArrowDown: () => this.#step(1),
+      j: () => this.#step(1),
+      ArrowUp: () => this.#step(-1),
+      k: () => this.#step(-1),
+      ']': () => this.#step(1, isSameNode),
+      '[': () => this.#step(-1, isSameNode),
+      c: () => this.#select(this.#run.related(this.#selected)[0] ?? this.#selected),
+      v: () => this.#select(data.start),
+      n: () => this.#selectNextMatch(this.#selected),
+      N: () => this.#step(-1, (i) => this.#layout.matches.has(i)),
+      p: () => press('past'),
+      r: () => this.#player.toggle(),
+      o: () => press('only'),
+      m: () => press('show-messages'),
+      t: () => press('show-timers'),
+      d: () => press('show-disk'),
+      '/': () => this.#search.focus(),
+      '?': () => this.#help.toggleAttribute('open'),
+    };
+  }
+
+  #refresh(): void {
+    this.#layout = layoutOf(this.#run, this.#filters);
+    this.#drawAll();
+    this.#diagram.reveal(this.#selected);
+  }
+
+  #drawAll(): void {
+    const { rows, matches } = this.#layout;
+    const { finding, events, start } = this.#run.data;
+    const visibleMatches = [...matches].filter((i) => rows.has(i)).length;
+    const hits = this.#filters.query === '' ? '' : `${visibleMatches} found, `;
+    // The violation has a row, but is not counted as an event of the run.
+    const violationRowCount = finding === undefined ? 0 : 1;
+    const visibleCount = rows.length - (rows.has(start) ? violationRowCount : 0);
+    this.#count.textContent = `${hits}${visibleCount} of ${events.length - violationRowCount} events`;
+    this.#drawMinimap();
+    this.#drawSelection();
+  }
+
+  #drawMinimap(): void {
+    const { rows, bands, matches } = this.#layout;
+    this.#minimap.draw(rows, bands, matches);
+  }
+
+  #drawSelection(): void {
+    const [run, selected] = [this.#run, this.#selected];
+    const past = this.#filters.dimsUnrelated ? run.pastOf(selected) : undefined;
+    this.#picture.show(pictureAt(run.data.frames, run.lastChangeOf(selected)));
+    this.#diagram.show({ ...this.#layout, past, selected });
+    this.#minimap.showViewport(this.#diagram.visibleRows);
+    this.#detail.replaceChildren(...eventView(run, selected, this.#select));
+  }
+
+  readonly #select = (event: number): void => {
+    this.#selected = event;
+    this.#drawSelection();
+    this.#diagram.reveal(event);
+    this.#onSelect?.(event);
+  };
+
+  #step(by: 1 | -1, isWanted?: (event: number) => boolean): void {
+    const event = this.#layout.rows.neighbourOf(this.#selected, by, isWanted);
+    if (event !== undefined) this.#select(event);
+  }
+
+  #selectNextMatch(after: number): void {
+    const { matches, rows } = this.#layout;
+    const hits = [...matches].filter((i) => rows.has(i));
+    const next = hits.find((i) => i > after) ?? hits[0];
+    if (next !== undefined) this.#select(next);
+  }
+
+  /** Selects the next event that changes the picture, or else the next row. False at the end. */
+  #advance({ isFirst }: { isFirst: boolean }): boolean {
+    const { start, frames } = this.#run.data;
+    // Playing stops at the violation. From there or later it begins again.
+    const from = isFirst && this.#selected >= start ? 0 : this.#selected + 1;
+    const { rows } = this.#layout;
+    const shown = frames
+      ? frames.frames.find(({ event }) => event >= from)?.event
+      : rows.events[rows.at(from)];
+    const next = Math.min(shown ?? start, start);
+    this.#select(next);
+    return next < start;
+  }
+}
+
+function isForOtherControl({ target, ctrlKey, metaKey, altKey }: KeyboardEvent): boolean {
+  const takesKeys = 'input:not([type="checkbox"]), select, dialog';
+  const isInControl = target instanceof Element && target.closest(takesKeys) !== null;
+  return isInControl || ctrlKey || metaKey || altKey;
+}
+
+function headerView({ verdict, scenario, title, lab, seed }: RunPageData): HTMLElement {
+  const mark = createElement('span', 'verdict', `${verdict === 'passed' ? '✓' : '✗'} ${verdict}`);
+  return createElement(
+    'header',
+    verdict,
+    createElement('h1', '', mark, `${scenario}  ${title}`),
+    createElement('span', 'where', `${lab}, seed ${seed}`),
+  );
+}
