@@ -168,12 +168,11 @@ export async function build() {
  * packages keeps the last bundles, or gets ones that say what is missing.
  */
 async function bundleVendored() {
-  if (!VENDORED.every(({ name }) => existsSync(join(root, 'node_modules', name)))) {
-    for (const library of VENDORED)
-      if (!existsSync(vendorFile(library.name))) put(vendorFile(library.name), stubOf(library));
-    return;
-  }
-  const inputs = (await Promise.all(VENDORED.map(bundleLibrary))).flat();
+  const installed = VENDORED.filter(({ name }) => existsSync(join(root, 'node_modules', name)));
+  const inputs = (await Promise.all(installed.map(bundleLibrary))).flat();
+  for (const library of VENDORED)
+    if (!existsSync(vendorFile(library.name))) put(vendorFile(library.name), stubOf(library));
+  if (installed.length === 0) return;
   const packages = inputs.flatMap(
     (path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [],
   );
