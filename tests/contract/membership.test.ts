@@ -1,3 +1,59 @@
+import { expect, test } from 'vitest';
+import { asSimulated } from '../../grader/lab/lab.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
+import { openSession } from '../../grader/runners/simulation/open.ts';
+import { cutBetween } from '../../labs/kit/faults.ts';
+import { groupOf } from '../../labs/membership/checks/group.ts';
+import type { MembershipCluster } from '../../labs/membership/checks/types.ts';
+import membership from '../../labs/membership/lab.ts';
 import { contract } from './contract.ts';
 
 await contract('membership', { isCostly: true });
+
+const lab = asSimulated(membership);
+
+/** `n1` is cut off while `n3` comes and goes. `n2`, which sleeps through its death, then tells `n1` of it. */
+function tellOfMissedIncarnation(cluster: MembershipCluster): void {
+  const group = groupOf(cluster);
+  const { n1, n2, n3, n4, n5 } = cluster.ids;
+  cluster.run(2000);
+  group.expectCrashDetected(n3);
+  group.partition([n1], [n2, n3, n4, n5]);
+  cluster.restart(n3);
+  cluster.runUntil(() => group.views.stateOf(n2, n3) === 'alive', 12_000);
+  group.pause(n2);
+  cluster.cut([n1, n3, n4, n5], n2);
+  cluster.run(15_000);
+  group.expectAgreement();
+  cluster.crash(n3);
+  group.expectAgreement();
+  cluster.run(15_000);
+  group.heal();
+  cluster.cut([n1, n3, n4, n5], n2);
+  group.expectStableAgreement();
+  cluster.run(25_000);
+  cluster.heal();
+  cutBetween(cluster, [n4, n5], [n2]);
+  cluster.after(2000, () => cluster.heal());
+  group.resume(n2);
+  group.expectStableAgreement();
+}
+
+test('the reference takes no old news of an incarnation that it has missed', {
+  tags: ['long'],
+}, async () => {
+  const session = await openSession(lab, solutionFolder('membership'));
+  const scenario = {
+    id: 'X1',
+    title: '',
+    points: 0,
+    lookAt: '',
+    nodes: 5,
+    run: tellOfMissedIncarnation,
+  };
+  const verdicts = [];
+  for (let seed = 1; seed <= 10; seed++)
+    verdicts.push((await session.run(scenario, seed)).result.verdict);
+  session.close();
+  expect(verdicts).toEqual(Array(10).fill('passed'));
+});
