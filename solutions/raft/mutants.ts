@@ -187,6 +187,17 @@ export default defineMutants([
     find: 'if (term > this.#term) this.#setTerm(term, null);',
     replace: "if (term > this.#term || this.#role === 'candidate') this.#setTerm(term, null);",
   }),
+  plantInIndependent('beaten-candidate-forgets-vote', {
+    bug: 'A candidate that steps down in its own term clears its vote, and gives it when the leader is silent.',
+    killedBy: 'A9',
+    edits: [
+      [
+        'raft.ts',
+        'if (term > this.#ballot.term) this.#setBallot(',
+        'if (term > this.#ballot.term || this.#isCandidate) this.#setBallot(',
+      ],
+    ],
+  }),
   plant('own-vote-counted-before-durable', {
     id: 'E02',
     bug: 'A candidate asks for votes and counts its own while that is still being written.',

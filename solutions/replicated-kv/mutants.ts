@@ -1072,4 +1072,19 @@ export default defineMutants([
     replace:
       "    const version = this.#applied;\n    if (!(await primary.confirmLeadership())) return { ok: false, error: 'unavailable' };\n    return { ok: true, value: this.#values.get(key) ?? null, version };",
   }),
+  {
+    name: 'commit-bounded-by-own-log',
+    bug: 'A follower commits up to the end of its own log, not of the part that the append has matched.',
+    killedBy: 'C6',
+    edit: inForwarding([
+      'Math.min(commit, prev.index + entries.length)',
+      'Math.min(commit, this.#last().index)',
+    ]),
+  },
+  {
+    name: 'late-snapshot-installed',
+    bug: 'A follower installs a snapshot that is older than what it has confirmed.',
+    killedBy: 'B11',
+    edit: inForwarding(['snapshot.index > index', 'snapshot.index !== index']),
+  },
 ]);

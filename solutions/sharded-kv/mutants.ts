@@ -1,6 +1,6 @@
 /** Known bugs of sharded stores, each planted in the reference solution. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { READS_AT_ITS_OWN_TIME } from './variants.ts';
+import { INDEPENDENT, READS_AT_ITS_OWN_TIME } from './variants.ts';
 
 const assignment = mutantsIn('assignment.ts');
 const controller = mutantsIn('controller.ts');
@@ -10,6 +10,18 @@ const locks = mutantsIn('transactions.ts');
 const server = mutantsIn('server.ts');
 const coordinator = mutantsIn('coordinator.ts');
 const jobs = mutantsIn('jobs.ts');
+
+/** Edits of the independent solution, for bugs that the design of the reference cannot have. */
+const inIndependent = (
+  ...edits: readonly (readonly [file: string, find: string, replace: string])[]
+) => [
+  ...INDEPENDENT,
+  ...edits.map(([file, find, replace]) => ({
+    file: `alternatives/independent/${file}`,
+    find,
+    replace,
+  })),
+];
 
 export default defineMutants([
   // ── Part A: who owns what ─────────────────────────────────────────────────────────────────────
@@ -1231,4 +1243,44 @@ export default defineMutants([
     this.#config = config;
 `,
   }),
+  {
+    name: 'get-joins-a-running-read-index',
+    bug: 'A get shares a ReadIndex that began before it arrived.',
+    killedBy: 'B9',
+    edit: inIndependent(
+      [
+        'server.ts',
+        '      if (!(await this.#log.sync())) return',
+        `      this.#syncing ??= this.#log.sync().finally(() => { this.#syncing = undefined; });
+      if (!(await this.#syncing)) return`,
+      ],
+      [
+        'server.ts',
+        '  readonly #chores: Chores;',
+        '  readonly #chores: Chores;\n  #syncing: Promise<boolean> | undefined;',
+      ],
+    ),
+  },
+  {
+    name: 'read-locks-stay-behind',
+    bug: 'A shard moves with only those locks that carry a write.',
+    killedBy: 'F11',
+    edit: inIndependent(
+      [
+        'shard.ts',
+        '  get transactions():',
+        `  pack(): string {
+    for (const [key, lock] of this.#locks) if (lock.value === undefined) this.#locks.delete(key);
+    return this.serialize();
+  }
+
+  get transactions():`,
+      ],
+      [
+        'group.ts',
+        '{ ...address, state: state.serialize() }',
+        '{ ...address, state: state.pack() }',
+      ],
+    ),
+  },
 ]);

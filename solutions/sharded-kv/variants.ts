@@ -36,15 +36,17 @@ const onOtherRafts = rafts
     return vary(`on-${name}`, what, files);
   });
 
+export const INDEPENDENT = ['client.ts', 'controller.ts', 'server.ts'].map((file) => ({
+  file,
+  find: '',
+  replace: `export { default } from './alternatives/independent/${file}';`,
+}));
+
 const variants: readonly Variant[] = [
   vary(
     'independent',
     'Written from the handout alone: shards are pushed, groups have messages of their own, and reads use ReadIndex.',
-    ['client.ts', 'controller.ts', 'server.ts'].map((file) => ({
-      file,
-      find: '',
-      replace: `export { default } from './alternatives/independent/${file}';`,
-    })),
+    INDEPENDENT,
   ),
   vary('hasty', 'A caller waits 150 ms for a reply.', [
     caller('const REPLY_MS = 300;', 'const REPLY_MS = 150;'),

@@ -10,6 +10,7 @@ import {
   expectFollowed,
   LONG_WATCH_MS,
 } from '../checks/leadership.ts';
+import { isLeaderMessage } from '../checks/messages.ts';
 import { actions, drawPlan } from '../checks/plans/steady.ts';
 import { COSTLY, RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { lastIndexIn } from '../checks/steps.ts';
@@ -202,14 +203,21 @@ export const election: readonly Scenario<RaftContract>[] = [
       for (const node of [n1, n2, n3]) cluster.pause(node);
       cluster.run(1100);
       // n1 is heard and wins; n2 learns of it by heartbeats. Then the request of n3 reaches n2.
+      // A node may refuse all votes while it hears a leader, so on even seeds it hears it only once.
+      const isHeardOnce = cluster.seed % 2 === 0;
+      let hasHeard = false;
       cluster.filter((m) => {
-        if (lastIndexIn(m) > 0 && m.to === n2) return 'drop';
+        if (m.to === n2 && isLeaderMessage(m)) {
+          if (lastIndexIn(m) > 0 || (isHeardOnce && hasHeard)) return 'drop';
+          hasHeard = true;
+        }
         if (m.kind !== 'request' || m.method !== 'requestVote') return undefined;
         if (m.from === n1) return 30;
-        return m.from === n3 && m.to === n2 ? 300 : 'drop';
+        if (m.from !== n3 || m.to !== n2) return 'drop';
+        return isHeardOnce ? 900 : 300;
       });
       for (const node of [n1, n2, n3]) cluster.resume(node);
-      cluster.run(600);
+      cluster.run(isHeardOnce ? 1200 : 600);
       cluster.filter(undefined);
       for (const node of [n4, n5]) cluster.clockRate(node, 1);
       cluster.run(1000);

@@ -1,9 +1,11 @@
 /** Part B at its limits: larger clusters, long absences, and faults while a snapshot is installed. */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { LATEST_MESSAGE_MS } from '../checks/envelope.ts';
 import { LONGEST_VALUE, ODD_PAIRS } from '../checks/keys.ts';
 import { expectOnAllDisks, expectRecovered, LAG_MS } from '../checks/recovery.ts';
 import { followerSwarm } from '../checks/replica-swarm.ts';
+import { replicaWorkload } from '../checks/replica-workload.ts';
 import { SWARM_B } from '../checks/seeds.ts';
 import { copiesNeeded, powerCycle, putUntilCompacted, startInMode } from '../checks/steps.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
@@ -46,6 +48,35 @@ const INSTALL_FAULTS: readonly (readonly Fault[])[] = [
   [crashAt('fsync', 1), crashAt('write', 2), loseFirstInstall('reply'), slowDisk],
   [crashAt('write', 3), crashAt('fsync', 3), crashAt('write', 4)],
 ];
+
+/**
+ * The first snapshot for `follower` arrives after a second one, and after entries that the follower has
+ * confirmed and compacted. Nothing else reaches it by then, so its disk shows what the late one has done.
+ */
+function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
+  const workload = replicaWorkload(cluster);
+  const { c1 } = cluster.ids;
+  cluster.isolate(follower);
+  putUntilCompacted(cluster, c1);
+  let arrivalMs: number | undefined;
+  cluster.filter(({ kind, method }) => {
+    if (arrivalMs !== undefined || kind !== 'request' || method !== 'install') return undefined;
+    arrivalMs = cluster.nowMs + LATEST_MESSAGE_MS;
+    return LATEST_MESSAGE_MS;
+  });
+  cluster.heal();
+  workload.expectConverged();
+  workload.expectPut(c1, 'late', `${follower} has caught up`);
+  putUntilCompacted(cluster, c1, follower);
+  workload.expectConverged();
+  cluster.run(LAG_MS);
+  // A cut would also lose the late snapshot.
+  cluster.filter(({ to }) => (to === follower ? 'drop' : undefined));
+  cluster.run(Math.max(0, (arrivalMs ?? 0) - cluster.nowMs) + LAG_MS);
+  powerCycle(cluster, follower);
+  workload.expectConverged(workload.replicas, 0);
+  cluster.filter(undefined);
+}
 
 export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
   {
@@ -118,6 +149,8 @@ export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
         workload.expectConverged(workload.replicas, 0);
       }
       cluster.heal();
+      if (caseOf(cluster, INSTALL_FAULTS) === INSTALL_FAULTS.at(-1))
+        deliverInstallLate(cluster, n3);
       expectOnAllDisks(cluster, expectRecovered(cluster));
     },
   },

@@ -128,6 +128,18 @@ const FAULTS = [
   'failFsync',
 ] as const;
 
+/** For a while `node` hears how far the log is committed, but gets none of the entries. */
+function loseEntriesTo(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
+  cluster.note(`the appends to ${node} that have entries are lost for a while`);
+  cluster.filter(({ kind, method, to, body }) =>
+    kind === 'request' && method === 'append' && to === node && body.entries.length > 0
+      ? 'drop'
+      : undefined,
+  );
+  cluster.run(1500);
+  cluster.filter(undefined);
+}
+
 export const failover: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C1',
@@ -355,6 +367,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       if (cluster.draw.chance(0.6)) cluster.crash(n1);
       cluster.restart(n1);
       cluster.heal();
+      if (cluster.seed % 3 === 0) loseEntriesTo(cluster, n1);
       // The quorum now needs n1, whose log has diverged.
       const [third = ''] = workload.others(n1, workload.primary);
       cluster.isolate(third);

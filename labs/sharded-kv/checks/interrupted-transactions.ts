@@ -159,6 +159,35 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
   };
 }
 
+/**
+ * A transaction has read a key of `side`, and its first message between the groups is lost. That shard
+ * moves, or half of it does. A rival then overwrites the key and reads the one that the transaction
+ * writes, which is write skew unless the promise of the read has moved along.
+ */
+export function overwriteMovedRead(
+  cluster: Cluster<ShardedKvContract>,
+  {
+    kind,
+    side,
+    round,
+  }: { readonly kind: 'move' | 'split'; readonly side: Side; readonly round: number },
+): string[] {
+  const { c1, c3 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const other = side === 'p' ? 'q' : 'p';
+  const keys = keysOfRound(cluster, round);
+  const [{ read, lower }, { lower: written }] = [keys[side], keys[other]];
+  const steps = [get(read), txns.append(lower), txns.append(written)];
+  freezeAt(cluster, { step: 1, group: other }, () => txns.transact(c1, steps));
+  cluster.run(30); // lets the first shard log its promise
+  moveToR(cluster, kind, keys[side]);
+  txns.invokePlain(c3, txns.append(read), () => txns.invokePlain(c3, get(written)));
+  cluster.run(RIVALS_MS);
+  thaw(cluster);
+  txns.settle();
+  return [read, lower, written];
+}
+
 export type Meanwhile = 'nothing' | 'moves' | 'split';
 
 /**

@@ -6,6 +6,7 @@ import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectNoFlood } from '../checks/costs.ts';
+import { readBehindLateConfirmations } from '../checks/deposed-leader.ts';
 import { hearAfterAMinute, LATE_MS, repeatBehindNext } from '../checks/late-requests.ts';
 import { expectLatency, measureLatency } from '../checks/latency.ts';
 import {
@@ -310,12 +311,12 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
   },
   {
     id: 'B9',
-    title: 'a new leader that has applied nothing yet repeats no old request, and misses no write',
+    title: 'when the leader changes, no old request is repeated, and no get misses a write',
     points: 1,
-    nodes: { k: 3, p: 3, c: 2 },
+    nodes: { k: 3, p: 3, c: 3 },
     seeds: LONG_RUN,
     lookAt:
-      'what does a leader decide when a request arrives, and what only once it has applied its log?',
+      'what does a leader decide when a request arrives, and since when does it know that it leads?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -332,6 +333,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         repeatBehindNext(cluster, { group: 'p', client: c1, first, second, secondClient });
         workload.callAndWait(c1, get);
       }
+      readBehindLateConfirmations(cluster, { group: 'p', key });
       workload.finish();
     },
   },

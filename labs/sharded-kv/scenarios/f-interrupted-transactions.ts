@@ -8,6 +8,7 @@ import {
   DECIDED_STEP,
   type Interruption,
   interruptTransaction,
+  overwriteMovedRead,
   repeatOldMessages,
   snapshotAfterCommit,
 } from '../checks/interrupted-transactions.ts';
@@ -48,6 +49,10 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       offsetGroupClocks(cluster, cluster.draw.pick(['p', 'q']), SAFE_OFFSET);
       const steps = interruption.kind === 'outage' ? [1, DECIDED_STEP] : STEPS;
       const keys = steps.flatMap((step) => interruptTransaction(cluster, interruption, step));
+      if (interruption.kind === 'move')
+        keys.push(
+          ...overwriteMovedRead(cluster, { kind: 'move', side: interruption.of, round: 0 }),
+        );
       finishTransactions(cluster, keys);
     },
   },

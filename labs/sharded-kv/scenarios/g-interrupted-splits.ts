@@ -7,6 +7,7 @@ import { SPLITTING } from '../checks/envelope.ts';
 import {
   CLIENT_COUNT,
   interruptTransaction,
+  overwriteMovedRead,
   repeatOldMessages,
 } from '../checks/interrupted-transactions.ts';
 import { STEPS } from '../checks/interruptions.ts';
@@ -36,6 +37,7 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
       const split = { kind: 'split', of: caseOf(cluster, SIDES) } as const;
       shardWorkload(cluster).join('p', 'q', 'r');
       const keys = STEPS.flatMap((step) => interruptTransaction(cluster, split, step));
+      keys.push(...overwriteMovedRead(cluster, { kind: 'split', side: split.of, round: 0 }));
       keys.push(...repeatOldMessages(cluster, 'split', STEPS.length + 1));
       finishTransactions(cluster, keys);
     },

@@ -1,0 +1,71 @@
+/**
+ * A leader is deposed while its followers' last confirmations are still on their way to it. They
+ * vouch for a get that came before they were sent, but not for one that comes after a later write.
+ */
+import type { Cluster, NodeId, WireMessage } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import type { GroupId } from '../contract.ts';
+import { isWithinGroup } from './nemesis.ts';
+import { nodesOf, observedState } from './observed-state.ts';
+import type { ShardedKvContract } from './types.ts';
+import { shardWorkload } from './workload.ts';
+
+/** Longer than an election and a write, and shorter than the usual timeout of a call. */
+const CONFIRMATION_MS = 900;
+
+/** Uses the clients `c1` to `c3`, and a key of `group`, which has three replicas. */
+export function readBehindLateConfirmations(
+  cluster: Cluster<ShardedKvContract>,
+  { group, key }: { readonly group: GroupId; readonly key: string },
+): void {
+  const { c1, c2, c3 } = cluster.ids;
+  const workload = shardWorkload(cluster);
+  const get = { kind: 'get', key } as const;
+  // The writer has no time to search for the next leader, so that is the one which it last knew.
+  workload.callAndWait(c2, get);
+  const successor = workload.leader(group);
+  cluster.crash(successor);
+  for (const reader of [c1, c3]) workload.callAndWait(reader, get);
+  cluster.restart(successor);
+  cluster.run(500);
+  const leader = workload.leader(group);
+  if (leader === successor) return;
+
+  const delay = delayMessagesTo(cluster, leader);
+  const confirmedMs = cluster.nowMs + CONFIRMATION_MS;
+  workload.invoke(c1, get);
+  cluster.run(30);
+  cluster.note(`${leader} is no longer heard; confirmations are still on their way to it`);
+  const silenced = without(nodesOf(cluster, group), successor);
+  cluster.filter((message) =>
+    isWithinGroup(message) && message.kind === 'request' && silenced.includes(message.from)
+      ? 'drop'
+      : delay(message),
+  );
+  const hasSuccessor = () => observedState(cluster).leaderOf(group, [successor]) !== undefined;
+  cluster.runUntil(hasSuccessor, CONFIRMATION_MS);
+  workload.append(c2, key);
+  cluster.runUntil(() => !workload.isBusy(c2), CONFIRMATION_MS);
+  // An earlier get would time out, and be sent to the successor.
+  cluster.run(Math.max(1, confirmedMs - 50 - cluster.nowMs));
+  workload.invoke(c3, get);
+  cluster.run(300);
+  cluster.filter(undefined);
+  workload.settle();
+}
+
+/**
+ * Makes all that its group sends to `leader` late. The delay grows slowly, as a leader that hears
+ * nothing for a while may step down. Returns the filter.
+ */
+function delayMessagesTo(cluster: Cluster<ShardedKvContract>, leader: NodeId) {
+  const startMs = cluster.nowMs;
+  const filter = (message: WireMessage) =>
+    isWithinGroup(message) && message.to === leader
+      ? Math.min(CONFIRMATION_MS, 1 + cluster.nowMs - startMs)
+      : undefined;
+  cluster.filter(filter);
+  cluster.note(`what its group sends to ${leader} takes longer and longer`);
+  cluster.run(CONFIRMATION_MS);
+  return filter;
+}
