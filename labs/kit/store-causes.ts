@@ -41,11 +41,11 @@ const wrongRequests: Cause = (store, call) => {
     return { atMs: returnAtMs, lookAt };
   }
   const accepted = requests.filter(isAccepted);
-  const stranger = accepted.find(({ args }) => kindOf(args) !== method);
+  const otherKind = accepted.find(({ args }) => kindOf(args) !== method);
   const kinds = [...new Set(accepted.map(({ args }) => kindOf(args)))].join(' and ');
   return (
-    stranger && {
-      atMs: stranger.atMs,
+    otherKind && {
+      atMs: otherKind.atMs,
       lookAt: `for one ${method} ${client} has sent ${kinds}: what can happen between two requests of the client?`,
     }
   );
@@ -130,7 +130,7 @@ const duplicatedWrite: Cause = (store, call) => {
     others.find(hasEffect) ?? others.find(between(differing?.arrivedMs ?? Infinity));
   if (duplicate === undefined) return undefined;
   const what = `#${seqOf(request)} is ${hasEffect(duplicate) ? 'executed' : 'answered differently'} at its repetition`;
-  const [circumstance, question] = circumstanceOf(store, first, duplicate);
+  const [circumstance, question] = likelyCauseOf(store, first, duplicate);
   // A circumstance is a likely cause only if repetitions are recognised without it.
   const doubt = hasSkippedRepetition(store, duplicate)
     ? ''
@@ -151,7 +151,7 @@ function hasSkippedRepetition(store: StoreTrace, step: AppliedStep): boolean {
 }
 
 /** What may have made a server forget the first entry of a request, and the question for that. */
-function circumstanceOf(
+function likelyCauseOf(
   store: StoreTrace,
   first: AppliedStep,
   duplicate: AppliedStep,

@@ -198,7 +198,7 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'independent',
-    what: 'Uses the mutex of Ricart and Agrawala, a broadcast of differences, a hybrid clock in one integer, and one agenda for commits and reads.',
+    what: 'Uses the mutex of Ricart and Agrawala, a broadcast of differences, a hybrid clock in one integer, and one priority queue for commits and reads.',
     edit: [
       {
         file: 'lamport.ts',

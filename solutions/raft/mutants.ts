@@ -1044,7 +1044,11 @@ export default defineMutants([
     bug: 'A snapshot that is never answered is never sent again.',
     killedBy: 'D12',
     edits: [
-      ['progress.ts', 'SNAPSHOT_PATIENCE = 10', 'SNAPSHOT_PATIENCE = Number.POSITIVE_INFINITY'],
+      [
+        'progress.ts',
+        'SNAPSHOT_TIMEOUT_TICKS = 10',
+        'SNAPSHOT_TIMEOUT_TICKS = Number.POSITIVE_INFINITY',
+      ],
     ],
   }),
   plantInIndependent('second-snapshot-not-written', {

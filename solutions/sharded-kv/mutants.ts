@@ -1256,8 +1256,8 @@ export default defineMutants([
       ],
       [
         'server.ts',
-        '  readonly #chores: Chores;',
-        '  readonly #chores: Chores;\n  #syncing: Promise<boolean> | undefined;',
+        '  readonly #tasks: LeaderTasks;',
+        '  readonly #tasks: LeaderTasks;\n  #syncing: Promise<boolean> | undefined;',
       ],
     ),
   },

@@ -15,7 +15,7 @@ const NODE_COUNT = 60;
 const HISTORY_MS = 20;
 
 /** Gives each history of a seed's share its time, and as many fresh nodes as it needs. */
-function dealOut<History>(share: readonly History[], ids: NodeIds, nodesEach: number) {
+function scheduleShare<History>(share: readonly History[], ids: NodeIds, nodesEach: number) {
   const nodes = Object.values<NodeId>(ids);
   if (share.length * nodesEach > nodes.length)
     throw new Error(`${share.length} histories need more than ${nodes.length} nodes: add seeds`);
@@ -72,7 +72,7 @@ function runHistory(cluster: ClocksCluster, { nodes, history }: HistoryArgs<Shor
 const ROUND_COUNTS = [10, 100, 256, 1000, 10_000, 65_536, 100_000];
 
 /** One node counts very far. Then news passes through all nodes, and becomes an hour old. */
-function runLongLife(cluster: ClocksCluster): void {
+function runLongHistory(cluster: ClocksCluster): void {
   const [counter = '', listener = '', ...others] = cluster.nodes;
   tickAll(cluster);
   let count = 1;
@@ -103,11 +103,11 @@ let histories: readonly ShortHistory<null>[] | undefined;
 export const allClockHistories = (kind: 'l' | 'v') => ({
   nodes: { [kind]: NODE_COUNT },
   seeds: { test: HISTORY_SEEDS + 1, grade: 2 * (HISTORY_SEEDS + 1) },
-  ...planned({ history: runHistory, longLife: runLongLife }, (_draw, ids, seed) => {
+  ...planned({ history: runHistory, longLife: runLongHistory }, (_draw, ids, seed) => {
     const share = seed % (HISTORY_SEEDS + 1);
     if (share === 0) return [{ atMs: 0, do: 'longLife' }];
     histories ??= SCOPES.flatMap((scope) => allHistories(scope, () => [null]));
-    return dealOut(shareOfSeed(histories, share, HISTORY_SEEDS), ids, 3);
+    return scheduleShare(shareOfSeed(histories, share, HISTORY_SEEDS), ids, 3);
   }),
   run(cluster: ClocksCluster) {
     expectArrivals(cluster);
@@ -183,7 +183,7 @@ export const allArrivals = {
   nodes: { h: NODE_COUNT },
   seeds: { test: ARRIVAL_SEEDS, grade: 2 * ARRIVAL_SEEDS },
   ...planned({ history: runArrival }, (_draw, ids, seed) =>
-    dealOut(shareOfSeed(ARRIVALS, seed, ARRIVAL_SEEDS), ids, 2),
+    scheduleShare(shareOfSeed(ARRIVALS, seed, ARRIVAL_SEEDS), ids, 2),
   ),
   run(cluster: ClocksCluster) {
     expectArrivals(cluster);

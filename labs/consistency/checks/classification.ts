@@ -29,7 +29,7 @@ import type { ConsistencyCluster } from './types.ts';
 import { formatValue, validateExperiment } from './validation.ts';
 import { checkClaim } from './verdict.ts';
 
-export const THINKING_MS = 10_000;
+export const ANSWER_WITHIN_MS = 10_000;
 
 /** What each procedure has to decide, and with how many experiments. */
 export const PROCEDURES = {
@@ -50,7 +50,7 @@ interface Result {
 /** Fails the run, about the time since the examination of this store began. */
 type Fail = (failure: Failure) => never;
 
-interface Examination {
+interface ClassificationTask {
   readonly procedure: Procedure;
   readonly fail: Fail;
 }
@@ -110,7 +110,7 @@ function failProcedure(fail: Fail, evidence: string): never {
  */
 function runProcedure(
   cluster: ConsistencyCluster,
-  { procedure, fail }: Examination,
+  { procedure, fail }: ClassificationTask,
   run: (experiment: unknown) => Claims,
 ): unknown {
   const { experimentsMax } = PROCEDURES[procedure];
@@ -125,10 +125,10 @@ function runProcedure(
   const outcomes: RequestOutcome[] = [];
   cluster.request(EXPERIMENTER, 'examine', [procedure], (outcome) => outcomes.push(outcome));
   for (let done = 0; ; done++) {
-    if (!cluster.runUntil(() => outcomes.length > 0 || requested.length > done, THINKING_MS))
+    if (!cluster.runUntil(() => outcomes.length > 0 || requested.length > done, ANSWER_WITHIN_MS))
       failProcedure(
         fail,
-        `${procedure} has neither called run nor resolved for ${THINKING_MS / 1000} s`,
+        `${procedure} has neither called run nor resolved for ${ANSWER_WITHIN_MS / 1000} s`,
       );
     const [outcome] = outcomes;
     if (outcome !== undefined)
@@ -148,7 +148,7 @@ function runProcedure(
 }
 
 /** Validates an answer, and returns the guarantees that it grants to the store. */
-function parseAnswer({ procedure, fail }: Examination, answer: unknown): Claims {
+function parseAnswer({ procedure, fail }: ClassificationTask, answer: unknown): Claims {
   const asked: Claims = PROCEDURES[procedure].asked;
   const isYesOrNo = procedure === 'audit';
   if (isYesOrNo && typeof answer === 'boolean') return answer ? asked : [];
@@ -160,7 +160,7 @@ function parseAnswer({ procedure, fail }: Examination, answer: unknown): Claims 
 
 function expectProven(
   cluster: ConsistencyCluster,
-  { procedure, fail }: Examination,
+  { procedure, fail }: ClassificationTask,
   { name, keeps, granted, results }: Outcome,
 ): void {
   const lines = results.flatMap(({ broken }, i) =>

@@ -1,6 +1,6 @@
 /** The contract of the lab. The handout lists these sentences. */
 import type { Clause } from 'faultlab';
-import { PROCEDURES, THINKING_MS } from './classification.ts';
+import { ANSWER_WITHIN_MS, PROCEDURES } from './classification.ts';
 
 const EXPERIMENTS = 'In parts A to C';
 const PROCEDURE = 'In part D';
@@ -29,7 +29,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'procedure-answers',
     when: PROCEDURE,
-    text: `A procedure never rejects. Within ${THINKING_MS / 1000} s of its start or its last result, it calls \`run\` or resolves to an answer of its type.`,
+    text: `A procedure never rejects. Within ${ANSWER_WITHIN_MS / 1000} s of its start or its last result, it calls \`run\` or resolves to an answer of its type.`,
   },
   {
     id: 'trusted-wrongly',

@@ -66,7 +66,7 @@ function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScen
     for (const line of proof.flatMap((text) => wrapText(text, { width: 74, indent: 2 })))
       cluster.reportMetric(line);
   }
-  expectAcquittal(cluster, { definition, experiment }, { store: control, leader });
+  expectControlPasses(cluster, { definition, experiment }, { store: control, leader });
 
   // The same experiment must convict under the other leaders and at both ends of the lag. So it
   // gains nothing from luck, or from working out the seed.
@@ -107,7 +107,7 @@ function expectConviction(
   return [`This breaks "${orElse}", but does not single out "${claim}":`, ...verdict.proof];
 }
 
-function expectAcquittal(
+function expectControlPasses(
   cluster: ConsistencyCluster,
   { definition, experiment }: Trial,
   conditions: Conditions,

@@ -211,7 +211,7 @@ function runHistory<Operation>(
  * A plan that deals the histories out to `seeds` consecutive seeds. They are enumerated on first
  * use, so that loading the lab stays fast.
  */
-function dealOut<History>(list: () => readonly History[], seeds: number) {
+function scheduleShare<History>(list: () => readonly History[], seeds: number) {
   let histories: readonly History[] | undefined;
   return (draw: Draw, ids: NodeIds, seed: number) => {
     histories ??= list();
@@ -243,15 +243,15 @@ const SEEDS = { values: 16, names: 2, texts: 30 };
 
 export const allValueHistories = {
   ...inSeeds(SEEDS.values),
-  ...planned({ history: runStateHistory }, dealOut(valueHistories, SEEDS.values)),
+  ...planned({ history: runStateHistory }, scheduleShare(valueHistories, SEEDS.values)),
 };
 
 export const allNameHistories = {
   ...inSeeds(SEEDS.names),
-  ...planned({ history: runStateHistory }, dealOut(nameHistories, SEEDS.names)),
+  ...planned({ history: runStateHistory }, scheduleShare(nameHistories, SEEDS.names)),
 };
 
 export const allTextHistories = {
   ...inSeeds(SEEDS.texts),
-  ...planned({ history: runTextHistory }, dealOut(editHistories, SEEDS.texts)),
+  ...planned({ history: runTextHistory }, scheduleShare(editHistories, SEEDS.texts)),
 };

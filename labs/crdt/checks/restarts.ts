@@ -80,7 +80,7 @@ export function raceRestarts(cluster: Cluster, { operate, expectConvergence }: W
  * Restarts one node after another while all messages are late or repeated, so that each life gets
  * some that were meant for the one before, and the others get some of a life that is over.
  */
-export function restartAmidOldMessages(cluster: Cluster, { operate }: Workload): void {
+export function restartWithOldMessagesInFlight(cluster: Cluster, { operate }: Workload): void {
   const { draw, nodes } = cluster;
   const latestMs = draw.pick([200, 900, 2500, LATEST_MESSAGE_MS]);
   const lateChance = draw.pick([0, 0.3, 0.7]);

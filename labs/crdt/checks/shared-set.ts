@@ -142,13 +142,13 @@ export class SharedSetChecker {
   #converges(group: readonly NodeId[], deadlineMs: number): boolean {
     do {
       this.#cluster.run(SAMPLE_MS);
-      if (this.#disputeIn(group) === undefined) return true;
+      if (this.#divergentElementIn(group) === undefined) return true;
     } while (this.#cluster.nowMs + 1 < deadlineMs);
     return false;
   }
 
   /** An element that one replica of the group has, and another one lacks. */
-  #disputeIn(group: readonly NodeId[]) {
+  #divergentElementIn(group: readonly NodeId[]) {
     const sets = group.map((node) => ({ node, elements: this.elementsOf(node) }));
     for (const { node: holder, elements } of sets)
       for (const element of elements) {
@@ -160,7 +160,7 @@ export class SharedSetChecker {
 
   #divergenceOf({ group, sinceMs }: Period) {
     const cluster = this.#cluster;
-    const { element = '', holder = '', other = '' } = this.#disputeIn(group) ?? {};
+    const { element = '', holder = '', other = '' } = this.#divergentElementIn(group) ?? {};
     const last = this.#lastChanges.get(element);
     const lastChange = `${last?.node} ${last?.kind === 'add' ? 'added' : 'removed'} it at ${formatSeconds(last?.atMs ?? 0)}`;
     return {

@@ -214,14 +214,14 @@ export class TextSpecification {
       const next = this.#nextInWord.get(character);
       if (next === undefined || next === text[i + 1]) continue;
       const id = this.#typedBy.get(character) ?? 0;
-      const intruder = text
+      const interleaved = text
         .slice(i + 1, Math.max(0, text.indexOf(next)))
         .find((other) => !this.#editOf(other)?.known.has(id));
-      if (intruder === undefined) continue;
+      if (interleaved === undefined) continue;
       this.#fail({
         ruleId: 'torn',
         rule: 'What somebody types from left to right stays together (handout, The contract)',
-        evidence: `${node} shows "${text.join('')}" at ${formatSeconds(this.#cluster.nowMs)}; ${this.#editOf(character)?.node} typed "${character}${next}" in one go, and ${this.#editOf(intruder)?.node} had not seen that when it typed "${intruder}"`,
+        evidence: `${node} shows "${text.join('')}" at ${formatSeconds(this.#cluster.nowMs)}; ${this.#editOf(character)?.node} typed "${character}${next}" in one go, and ${this.#editOf(interleaved)?.node} had not seen that when it typed "${interleaved}"`,
         lookAt: 'what does the second character of a word stand behind?',
       });
     }

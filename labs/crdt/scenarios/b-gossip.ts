@@ -7,8 +7,8 @@ import { actions, gossipChecker } from '../checks/gossip.ts';
 import { expectMessageRate, expectQuiet } from '../checks/gossip-traffic.ts';
 import {
   raceRestarts,
-  restartAmidOldMessages,
   restartAtOnce,
+  restartWithOldMessagesInFlight,
   type Workload,
 } from '../checks/restarts.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
@@ -293,7 +293,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         expectConvergence: () => checker.expectAllDelivered(),
       };
       raceRestarts(cluster, workload);
-      restartAmidOldMessages(cluster, workload);
+      restartWithOldMessagesInFlight(cluster, workload);
       checker.expectRecovery();
     },
   },

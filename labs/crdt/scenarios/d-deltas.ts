@@ -4,8 +4,8 @@ import { planned, randomName, type Scenario, type StepOf } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import {
   raceRestarts,
-  restartAmidOldMessages,
   restartAtOnce,
+  restartWithOldMessagesInFlight,
   type Workload,
 } from '../checks/restarts.ts';
 import { SCRIPTED } from '../checks/seeds.ts';
@@ -307,7 +307,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         expectConvergence: () => replicas.expectConvergence(),
       };
       raceRestarts(cluster, workload);
-      restartAmidOldMessages(cluster, workload);
+      restartWithOldMessagesInFlight(cluster, workload);
       replicas.expectRecovery();
     },
   },

@@ -236,7 +236,7 @@ export class Group {
   }
 
   /** A last order for each partition shows whether one before it was skipped. */
-  async expectAllBooked(): Promise<void> {
+  async expectAllProcessed(): Promise<void> {
     await this.#produceMore();
     await this.#until('not all orders are booked', async () => this.#ledger.waiting.length === 0);
   }

@@ -6,7 +6,7 @@ export class CheckedLedger {
   /** The first rule that was broken. */
   violation: Violation | undefined;
   readonly #numbers = new Map<string, number>();
-  readonly #bookedBy = new Map<string, string>();
+  readonly #processedBy = new Map<string, string>();
   readonly #logs: readonly (readonly string[])[];
 
   /** `logs` holds the orders of each partition, and may grow later. */
@@ -15,7 +15,7 @@ export class CheckedLedger {
   }
 
   get waiting(): string[] {
-    return this.#logs.flat().filter((order) => !this.#bookedBy.has(order));
+    return this.#logs.flat().filter((order) => !this.#processedBy.has(order));
   }
 
   get(key: string): number {
@@ -38,7 +38,7 @@ export class CheckedLedger {
   apply(member: string, { book = [], set = {} }: Transaction): void {
     for (const order of book) {
       this.violation ??= this.#violationOf(member, order);
-      this.#bookedBy.set(order, member);
+      this.#processedBy.set(order, member);
     }
     for (const [key, value] of Object.entries(set)) this.#numbers.set(key, value);
   }
@@ -46,15 +46,15 @@ export class CheckedLedger {
   #violationOf(member: string, order: string): Violation | undefined {
     const partition = this.partitionOf(order);
     const booking = `${member} booked ${order} of partition ${partition}`;
-    if (this.#bookedBy.has(order)) {
+    if (this.#processedBy.has(order)) {
       return {
         ruleId: 'booked-twice',
         rule: 'No order is booked twice (handout, The contract)',
-        evidence: `${booking}, which ${this.#bookedBy.get(order)} had booked`,
+        evidence: `${booking}, which ${this.#processedBy.get(order)} had booked`,
         lookAt: 'what could have told the ledger, at this very moment, that the order was done?',
       };
     }
-    const due = this.#logs[partition]?.find((other) => !this.#bookedBy.has(other));
+    const due = this.#logs[partition]?.find((other) => !this.#processedBy.has(other));
     if (due === order) return undefined;
     return {
       ruleId: 'order-skipped',

@@ -25,7 +25,7 @@ const deaths: ServerScenario<'kafka'> = {
       if (moment === 'after') booking.arrive();
       await group.kill(older);
       drill.note(`${older.name} dies just ${moment} the ledger books its ${booking.orders[0]}`);
-      await group.expectAllBooked();
+      await group.expectAllProcessed();
       older = newer;
     }
   },
@@ -40,7 +40,7 @@ const zombie: ServerScenario<'kafka'> = {
   async run(drill) {
     const group = await Group.open(drill);
     const frozen = await group.join();
-    await group.expectAllBooked();
+    await group.expectAllProcessed();
     const booking = await group.hold(frozen);
     const [order] = booking.orders;
     drill.note(`${frozen.name} freezes, with its booking of ${order} on the way`);
@@ -57,12 +57,12 @@ const zombie: ServerScenario<'kafka'> = {
       drill.note(`that of ${successor.name} for ${order} comes right after it`);
       rival.answer();
     }
-    await group.expectAllBooked();
+    await group.expectAllProcessed();
     if (arrival === 'last') arrive();
     booking.answer();
     drill.note(`${frozen.name} wakes`);
     await group.expectProgress(frozen, successor);
-    await group.expectAllBooked();
+    await group.expectAllProcessed();
   },
 };
 

@@ -57,7 +57,7 @@ export const envelope = {
 } satisfies Envelope<KvInput>;
 
 /** The envelope with short faults, where a run costs a tenth as much. */
-export const briskEnvelope = {
+export const shortFaultEnvelope = {
   ...envelope,
   faults: {
     ...envelope.faults,

@@ -1,7 +1,7 @@
 /** The lab's swarm, for scenarios and hunts. */
 import { type Cluster, type Envelope, swarm } from 'faultlab';
 import { clauses } from './clauses.ts';
-import { briskEnvelope, type KvInput } from './envelope.ts';
+import { type KvInput, shortFaultEnvelope } from './envelope.ts';
 import { beginSeries } from './traffic.ts';
 import type { KvRaftContract } from './types.ts';
 import { kvWorkload } from './workload.ts';
@@ -23,5 +23,5 @@ export const swarmOver = (envelope: Envelope<KvInput>) =>
   });
 
 /** The swarm with short faults, and these inputs in place of the envelope's. */
-export const briskSwarm = (inputs: Partial<Envelope<KvInput>['inputs']> = {}) =>
-  swarmOver({ ...briskEnvelope, inputs: { ...briskEnvelope.inputs, ...inputs } });
+export const shortFaultSwarm = (inputs: Partial<Envelope<KvInput>['inputs']> = {}) =>
+  swarmOver({ ...shortFaultEnvelope, inputs: { ...shortFaultEnvelope.inputs, ...inputs } });

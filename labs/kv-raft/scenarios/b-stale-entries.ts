@@ -15,7 +15,7 @@ import {
   slowClocks,
   strand,
 } from '../checks/steps.ts';
-import { briskSwarm } from '../checks/swarm.ts';
+import { shortFaultSwarm } from '../checks/swarm.ts';
 import { operationOf } from '../checks/traffic.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
@@ -196,6 +196,6 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'which entries did this request have, and at which of them was it answered?',
-    ...briskSwarm({ count: [1, 3, 10] }),
+    ...shortFaultSwarm({ count: [1, 3, 10] }),
   },
 ];

@@ -19,7 +19,7 @@ import {
   slowClocks,
   strand,
 } from '../checks/steps.ts';
-import { briskSwarm } from '../checks/swarm.ts';
+import { shortFaultSwarm } from '../checks/swarm.ts';
 import { operationOf } from '../checks/traffic.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
@@ -309,6 +309,6 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     points: 1,
     seeds: LONG_SWARM,
     lookAt: 'which snapshot had the server restored, and what did it know of this client then?',
-    ...briskSwarm({ count: [10, 40] }),
+    ...shortFaultSwarm({ count: [10, 40] }),
   },
 ];

@@ -9,7 +9,7 @@ import { finish } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { RANDOM_D, SCRIPTED, SCRIPTED_RACES, SWARM } from '../checks/seeds.ts';
 import { introduceClients, reboot, resetClocks, startWithLeader } from '../checks/steps.ts';
-import { briskSwarm } from '../checks/swarm.ts';
+import { shortFaultSwarm } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
 import { SNAPSHOT_EVERY } from '../contract.ts';
@@ -323,7 +323,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'what had the server applied when it answered this get, and who had confirmed it?',
-    ...briskSwarm({
+    ...shortFaultSwarm({
       kinds: [['get'], ['get', 'append'], ['get', 'get', 'put', 'cas'], ['stall']],
       count: [3, 10],
     }),

@@ -5,7 +5,7 @@ import { healAll } from '../../kit/faults.ts';
 import { envelope } from '../checks/envelope.ts';
 import { finish } from '../checks/final-checks.ts';
 import { actions, type KvFault, type KvStep, randomPlan } from '../checks/nemesis.ts';
-import { briskSwarm, swarmOver } from '../checks/swarm.ts';
+import { shortFaultSwarm, swarmOver } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 
 const FAULTS: readonly KvFault[] = ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'];
@@ -71,7 +71,7 @@ export const hunts: readonly Hunt<KvRaftContract>[] = [
     title: 'any mix of short faults',
     needs: common.needs,
     lookAt: common.lookAt,
-    ...briskSwarm(),
+    ...shortFaultSwarm(),
   },
   {
     id: 'H4',

@@ -23,7 +23,7 @@ export function busiestClient(
 }
 
 /** Runs for `ms` while a lock or a lease is held, and checks how often the waiting clients ask. */
-export function expectPatience(
+export function expectLowPollRate(
   cluster: KvServerCluster,
   { ms, perSecondMax }: { readonly ms: number; readonly perSecondMax: number },
 ): void {

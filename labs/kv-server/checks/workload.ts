@@ -105,7 +105,7 @@ export class KvWorkload {
       this.#expectValidResult(client, input, result);
       if (!result.ok && result.error === 'maybe') {
         this.expectRequest(client, input, call.callAt, result);
-        this.#expectDoubt(call);
+        this.#expectIndeterminate(call);
         this.#history.completeIndeterminate(call, result);
       } else this.#history.complete(call, result);
       this.#cluster.after(0, () => then(result));
@@ -138,7 +138,7 @@ export class KvWorkload {
     });
   }
 
-  #expectDoubt({ node, input, callAt }: PendingCall): void {
+  #expectIndeterminate({ node, input, callAt }: PendingCall): void {
     if (input.kind === 'get') return;
     const needless = whyMaybeIsNeedless(this.#cluster, {
       ...input,

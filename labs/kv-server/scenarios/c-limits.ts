@@ -10,7 +10,7 @@ import {
   VERY_LONG_MS,
 } from '../checks/limits.ts';
 import { lockWorkload } from '../checks/lock-workload.ts';
-import { expectPatience } from '../checks/request-rates.ts';
+import { expectLowPollRate } from '../checks/request-rates.ts';
 import { SCRIPTED, SWARM } from '../checks/seeds.ts';
 import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
 import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
@@ -102,7 +102,7 @@ export const lockLimits: readonly Scenario<KvServerContract>[] = [
         cluster.run(100);
         workload.acquire(next);
         cluster.run(next === c2 ? VERY_LONG_MS : 1000);
-        expectPatience(cluster, { ms: 3000, perSecondMax: POLLS_PER_S_MAX });
+        expectLowPollRate(cluster, { ms: 3000, perSecondMax: POLLS_PER_S_MAX });
         workload.expectQuickHandover();
       }
     },

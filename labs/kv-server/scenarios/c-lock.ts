@@ -8,7 +8,7 @@ import {
   TURNS_MIN,
 } from '../checks/limits.ts';
 import { lockWorkload } from '../checks/lock-workload.ts';
-import { expectPatience } from '../checks/request-rates.ts';
+import { expectLowPollRate } from '../checks/request-rates.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { isPut } from '../checks/single-faults.ts';
 import type { KvServerContract } from '../checks/types.ts';
@@ -132,7 +132,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       workload.expectHolder(c1);
       for (const client of cluster.clients.slice(1)) workload.acquire(client);
       cluster.run(1000);
-      expectPatience(cluster, { ms: 3000, perSecondMax: POLLS_PER_S_MAX });
+      expectLowPollRate(cluster, { ms: 3000, perSecondMax: POLLS_PER_S_MAX });
       for (const _waiter of cluster.clients.slice(1)) workload.expectQuickHandover();
     },
   },

@@ -13,7 +13,7 @@ import {
   TAKEOVER_MS,
   VERY_LONG_MS,
 } from '../checks/limits.ts';
-import { expectPatience } from '../checks/request-rates.ts';
+import { expectLowPollRate } from '../checks/request-rates.ts';
 import { SCRIPTED_FEW, SWARM } from '../checks/seeds.ts';
 import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
 import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
@@ -48,7 +48,7 @@ function passLeaseOn(cluster: KvServerCluster): void {
     return holder;
   };
   const ms = cluster.draw.int(2 * leaseMs, 3 * leaseMs);
-  expectPatience(cluster, { ms, perSecondMax: LEASE_POLLS_PER_S_MAX });
+  expectLowPollRate(cluster, { ms, perSecondMax: LEASE_POLLS_PER_S_MAX });
   cluster.crash(c1);
   cluster.after(leaseMs / 2, () => {
     for (const client of waiting) cluster.jumpClock(client, -CLOCK_JUMP_MS);

@@ -77,7 +77,7 @@ export function expectNotStored(
 }
 
 /** Checks the size of all rows of a node. `reason` says in the evidence why the limit applies. */
-export function expectRoomFreed(
+export function expectSpaceFreed(
   cluster: Cluster,
   node: NodeId,
   { bytesMax, reason }: { readonly bytesMax: number; readonly reason: string },

@@ -16,7 +16,7 @@ import {
 import type { Put } from '../checks/history.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { newKey } from '../checks/placement.ts';
-import { expectRoomFreed, pollUntil, stores, tableBytesOn } from '../checks/tables.ts';
+import { expectSpaceFreed, pollUntil, stores, tableBytesOn } from '../checks/tables.ts';
 import { paddedTo } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, type Workload } from '../checks/workload.ts';
@@ -167,7 +167,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       expectHandedOff(cluster);
       expectOnlyOnOwners(cluster);
       for (const [i, node] of others.entries())
-        expectRoomFreed(cluster, node, {
+        expectSpaceFreed(cluster, node, {
           bytesMax: (bytesBefore[i] ?? 0) + LONG_VALUE_CHARS / 2,
           reason: `${node} has handed off a value of ${LONG_VALUE_CHARS} characters`,
         });

@@ -10,7 +10,7 @@ import { newKey, newKeys, ownersOf, preferenceListOf } from '../checks/placement
 import { LONG_RUN } from '../checks/seeds.ts';
 import {
   expectNotStored,
-  expectRoomFreed,
+  expectSpaceFreed,
   FORGOTTEN,
   pollUntil,
   stores,
@@ -91,7 +91,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       expectNotStored(cluster, nodes, keys, FORGOTTEN);
       for (const [i, node] of nodes.entries()) {
         const [before = 0, after = 0] = [emptyBytes[i], deletedBytes[i]];
-        expectRoomFreed(cluster, node, {
+        expectSpaceFreed(cluster, node, {
           bytesMax: before + REMAINING_SHARE * Math.max(0, after - before) + BOOKKEEPING_BYTES,
           reason: `a minute ago, when all keys were deleted, ${node} had ${after} bytes in rows`,
         });

@@ -57,7 +57,7 @@ export class DetectorChecker {
   setHeartbeatInterval(node: NodeId, everyMs: number): void {
     const heart = this.#hearts.get(node);
     if (heart === undefined) this.#hearts.set(node, new Heart(everyMs));
-    else heart.onNewRhythm(everyMs);
+    else heart.onIntervalChange(everyMs);
     this.#startHeartbeats(node);
   }
 

@@ -30,7 +30,7 @@ export class Heart {
     this.#relearn(WARM_UP_HEARTBEATS);
   }
 
-  onNewRhythm(everyMs: number): void {
+  onIntervalChange(everyMs: number): void {
     this.#relearn(ADAPTATION_HEARTBEATS);
     this.everyMs = everyMs;
   }

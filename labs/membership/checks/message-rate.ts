@@ -11,7 +11,7 @@ import type { MembershipCluster } from './types.ts';
 /** The sampling interval. It is short, so that a flood of messages ends the run at once. */
 const SAMPLE_MS = 250;
 /** The time in which the gossip about the last change dies down. */
-const AFTERMATH_MS = 3000;
+const GOSSIP_SETTLE_MS = 3000;
 const CALM_WINDOW_MS = 6000;
 
 /** Runs for `forMs` without faults, and fails if any member exceeds its message budget. */
@@ -40,7 +40,7 @@ export function expectMessageRate(cluster: MembershipCluster, forMs: number): vo
 
 /** Checks the rate after a series of changes, none of which may leave traffic behind. */
 export function expectCalmMessageRate(cluster: MembershipCluster): void {
-  cluster.run(AFTERMATH_MS);
+  cluster.run(GOSSIP_SETTLE_MS);
   expectMessageRate(cluster, CALM_WINDOW_MS);
 }
 

@@ -27,7 +27,7 @@ const viewOf = (event: RunEvent) =>
 const reports = (state: View['state']) => (event: RunEvent) => viewOf(event)?.state === state;
 
 /** Asks whether a member detected a death itself, or which member told it. */
-const informantQuestion = question('told-by', (run) => {
+const gossipSourceQuestion = question('told-by', (run) => {
   const deaths = run.events.filter(reports('dead')).flatMap((event) => {
     const cause = run.causeOf(event);
     const from = cause?.kind === 'deliver' ? cause.facts.wire?.from : undefined;
@@ -113,7 +113,7 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'B1',
     questions: [
-      informantQuestion,
+      gossipSourceQuestion,
       whatCaused({ pick: reports('dead') }),
       predict({
         id: 'slower-network',

@@ -231,20 +231,20 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       cluster.network({ dropChance: 0 });
       group.recoverAll();
       group.expectStableAgreement();
-      expectDetectedWithoutAccuser(cluster, group.truth.running.at(-1) ?? cluster.ids.n1);
+      expectDetectedWithoutFirstSuspecter(cluster, group.truth.running.at(-1) ?? cluster.ids.n1);
     },
   },
   ...limits,
 ];
 
 /** Crashes a member, and then the first that suspects it. Others must finish what that one began. */
-function expectDetectedWithoutAccuser(cluster: MembershipCluster, node: NodeId): void {
+function expectDetectedWithoutFirstSuspecter(cluster: MembershipCluster, node: NodeId): void {
   const group = groupOf(cluster);
-  const findAccuser = () =>
+  const findFirstSuspecter = () =>
     group.truth.running.find((other) => group.views.stateOf(other, node) === 'suspect');
   cluster.crash(node);
-  cluster.runUntil(() => findAccuser() !== undefined, 3000);
-  const accuser = findAccuser();
+  cluster.runUntil(() => findFirstSuspecter() !== undefined, 3000);
+  const accuser = findFirstSuspecter();
   if (accuser !== undefined) {
     cluster.run(cluster.draw.int(0, 2000));
     cluster.crash(accuser);

@@ -18,7 +18,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     nodes: CRASHED_AT_LEAVE_MAX + 2,
     seeds: RANDOM,
     lookAt: 'which running members had confirmed the news when leave resolved?',
-    run: runLeavingAmidFaults,
+    run: runLeavesUnderFaults,
   },
   {
     id: 'C10',
@@ -37,7 +37,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     nodes: { n: 5, j: 3 },
     seeds: SCRIPTED,
     lookAt: 'on which single member, or single message, does the joining depend?',
-    run: runJoiningAmidFaults,
+    run: runJoinsUnderFaults,
   },
   {
     id: 'C12',
@@ -48,7 +48,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
   },
 ];
 
-function runLeavingAmidFaults(cluster: MembershipCluster): void {
+function runLeavesUnderFaults(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   const { draw, nodes } = cluster;
   const expectLeftAndBack = () => {
@@ -116,7 +116,7 @@ function runOldNews(cluster: MembershipCluster): void {
   group.expectStableAgreement();
 }
 
-function runJoiningAmidFaults(cluster: MembershipCluster): void {
+function runJoinsUnderFaults(cluster: MembershipCluster): void {
   const { j1, j2, j3 } = cluster.ids;
   const group = groupOf(cluster);
   const peers = cluster.nodes.filter((node) => !isNewcomer(node));

@@ -42,7 +42,7 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   const { a1 } = cluster.ids;
   const promisedRound = caseOf(cluster, [0, cluster.draw.int(20, 40)]);
   const savesFirst = caseOf(cluster, [false, false, true, true]);
-  let isDoomed = false;
+  let willCrash = false;
   let hasProposed = false;
   cluster.absent(node);
   if (promisedRound > 0) {
@@ -55,7 +55,7 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   cluster.note(`the last accept in each life of ${node} is lost`);
   cluster.filter((m) => {
     if (m.method === 'forget' || !concernsAcceptor(m)) return undefined;
-    if (isDoomed && m.method === 'accept' && m.args.value !== null) {
+    if (willCrash && m.method === 'accept' && m.args.value !== null) {
       hasProposed = true;
       return 'drop';
     }
@@ -67,13 +67,13 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
     return isLost ? 'drop' : undefined;
   });
   for (let life = 0; life < 3; life++) {
-    [isDoomed, hasProposed] = [false, false];
+    [willCrash, hasProposed] = [false, false];
     cluster.restart(node);
     if (savesFirst && ledgerOf(cluster).replicas.includes(node)) {
       offerValue(cluster, node);
       cluster.run(300);
     }
-    isDoomed = true;
+    willCrash = true;
     offerValue(cluster, node);
     cluster.runUntil(() => hasProposed, PROGRESS_TIMEOUT_MS);
     cluster.crash(node);

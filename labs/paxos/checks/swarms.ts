@@ -157,12 +157,12 @@ function outbidLeader(cluster: PaxosCluster, draw: Draw): undefined {
 
 /** Calls every running replica, whatever its role. */
 function callReplicas(cluster: PaxosCluster, { operation, characters }: LogInput, draw: Draw) {
-  const claimants = leaders(cluster);
+  const wouldBeLeaders = leaders(cluster);
   for (const node of runningReplicas(cluster)) {
     if (operation === 'read') read(cluster, node);
     else propose(cluster, node, drawValue(cluster, characters));
   }
-  const [leader] = claimants;
+  const [leader] = wouldBeLeaders;
   if (leader && operation === 'burst' && commandsOf(cluster).length < BURST_COMMANDS_MAX)
     proposeBurst(cluster, leader, draw.int(2, BURST_SIZE - 1));
   return leader;

@@ -19,7 +19,7 @@ import {
 
 const ORPHAN_SLOTS = ['n4', 'old_replica', 'backup_2019'];
 /** How much WAL piles up before the repair. */
-const PILED_MB = 10;
+const RETAINED_MB = 10;
 
 /** Chooses by seed the standby that is away and the one that stays online. */
 function rolesOf({ cluster, seed }: Drill) {
@@ -55,8 +55,8 @@ async function setUp(drill: Drill): Promise<{ orphans: readonly string[] }> {
   await drill.assume('both standbys to have everything', () => hasReplayedAll(drill));
   await away.stop();
   drill.note(`${away.name} is away; slots that belong to nobody: ${orphans.join(', ')}`);
-  await writeAndRecycle(drill, PILED_MB);
-  await drill.assume('WAL to pile up', async () => (await walMegabytes(primary)) >= PILED_MB);
+  await writeAndRecycle(drill, RETAINED_MB);
+  await drill.assume('WAL to pile up', async () => (await walMegabytes(primary)) >= RETAINED_MB);
   drill.note(`pg_wal of ${primary.name} has grown to ${await walMegabytes(primary)} MB`);
   return { orphans };
 }
@@ -112,7 +112,7 @@ const orphanSlot: ServerScenario = {
     const workload = await drill.workload({ to: () => primary.name });
     await expectRepairWithoutRestart(drill);
     await expectSlotsDropped(drill, orphans);
-    await writeAndRecycle(drill, AWAY_MB - PILED_MB);
+    await writeAndRecycle(drill, AWAY_MB - RETAINED_MB);
     await workload.stop();
     await away.start();
     drill.note(`${away.name} is back`);

@@ -12,7 +12,6 @@ import {
   undisturbedMajority,
 } from './connectivity.ts';
 import { BACKLOG_MAX, LONGEST_SNAPSHOT_CHARACTERS } from './envelope.ts';
-import { holdingsOf } from './holdings.ts';
 import { SILENT_WITHIN_MS } from './invariants/durability.ts';
 import {
   expectAgreedLeader,
@@ -24,6 +23,7 @@ import {
   usesPreVote,
 } from './leadership.ts';
 import { expectReadServed, expectReadsAnswered } from './reads.ts';
+import { receivedStateOf } from './received-state.ts';
 import { expectSecondSnapshotKept } from './snapshots.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
 import { LATE_COMMIT_WITHIN_MS, LATE_ELECTION_WITHIN_MS, raft } from './workload.ts';
@@ -130,7 +130,7 @@ const durableCommits: RaftClause = {
 /** A node that is silent as it should be owes no progress, so it gets its next boot first. */
 function rebootSilentNodes(cluster: RaftCluster, nodes: readonly NodeId[]): void {
   for (const node of nodes) {
-    if (holdingsOf(cluster).failedFsyncAtMs(node) === undefined) continue;
+    if (receivedStateOf(cluster).failedFsyncAtMs(node) === undefined) continue;
     cluster.crash(node);
     cluster.restart(node);
   }

@@ -3,7 +3,7 @@
 import type { Command } from '../contract.ts';
 
 /** What breaks a format that splits at a separator, or that takes characters for bytes. */
-export const AWKWARD_TEXT = 'ü\n"a\\n", \t€\r\n\0|😀\u2028}] \n';
+export const SPECIAL_CHARACTERS = 'ü\n"a\\n", \t€\r\n\0|😀\u2028}] \n';
 
 const SHOWN_CHARACTERS_MAX = 30;
 
@@ -13,11 +13,11 @@ export function nameOf(command: Command): string {
 }
 
 /** Longer texts are ASCII, which the simulated disk handles several times faster. */
-const AWKWARD_CHARACTERS_MAX = 10_000;
+const SPECIAL_CHARACTERS_MAX = 10_000;
 
 /** Pads a text to `characters` in all. */
 export function padded(text: string, characters: number): string {
-  const awkward = characters <= AWKWARD_CHARACTERS_MAX ? AWKWARD_TEXT : '';
+  const awkward = characters <= SPECIAL_CHARACTERS_MAX ? SPECIAL_CHARACTERS : '';
   return `${text} ${awkward}`.padEnd(characters, 'x');
 }
 

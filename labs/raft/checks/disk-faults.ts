@@ -1,13 +1,13 @@
 /**
- * Crosses each occasion on which a node writes with each way in which that can go wrong: a crash at
+ * Crosses each operation in which a node writes with each way in which that can go wrong: a crash at
  * one of its writes, fsyncs or replies, or an fsync that fails. All happen in one long run, so that
  * each recovery builds on the files that earlier ones have left.
  */
 
 import type { NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { holdingsOf } from './holdings.ts';
 import { SILENT_WITHIN_MS } from './invariants/durability.ts';
+import { receivedStateOf } from './received-state.ts';
 import { machinesOf } from './state-machines.ts';
 import { dropCampaignsOf, isCampaign } from './steps.ts';
 import type { RaftCluster } from './types.ts';
@@ -18,7 +18,7 @@ interface Roles {
   readonly follower: NodeId;
 }
 
-export interface Occasion {
+export interface DiskOperation {
   /** What the victim is about to do. */
   readonly text: string;
   readonly victim: keyof Roles;
@@ -32,7 +32,7 @@ export interface Occasion {
   readonly isSlow?: boolean;
 }
 
-/** The fault strikes at the `nth` such operation of the occasion. */
+/** The fault strikes at the `nth` such boundary of the operation. */
 export interface DiskFault {
   readonly at: 'write' | 'fsync' | 'send' | 'failed fsync';
   readonly nth: number;
@@ -76,7 +76,7 @@ const heal = (cluster: RaftCluster) => cluster.heal();
 const APPEND_REPLY = 'appendEntries.reply';
 const SNAPSHOT_REPLY = 'installSnapshot.reply';
 
-const BOOT: Occasion = {
+const BOOT: DiskOperation = {
   text: 'boots',
   victim: 'follower',
   message: APPEND_REPLY,
@@ -84,7 +84,7 @@ const BOOT: Occasion = {
   begin: (cluster, { follower }) => cluster.restart(follower),
 };
 
-export const LOG_OCCASIONS: readonly Occasion[] = [
+export const LOG_OPERATIONS: readonly DiskOperation[] = [
   { text: 'takes entries', victim: 'follower', message: APPEND_REPLY },
   { text: 'takes commands', victim: 'leader', message: 'appendEntries' },
   {
@@ -118,7 +118,7 @@ export const LOG_OCCASIONS: readonly Occasion[] = [
   BOOT,
 ];
 
-export const SNAPSHOT_OCCASIONS: readonly Occasion[] = [
+export const SNAPSHOT_OPERATIONS: readonly DiskOperation[] = [
   {
     text: 'takes a snapshot',
     victim: 'follower',
@@ -158,21 +158,21 @@ export const SNAPSHOT_OCCASIONS: readonly Occasion[] = [
   BOOT,
 ];
 
-/** Tries `rounds` of all pairs of an occasion and a fault. Consecutive seeds share them out. */
+/** Tries `rounds` of all pairs of an operation and a fault. Consecutive seeds share them out. */
 export function crossDiskFaults(
   cluster: RaftCluster,
   options: {
-    readonly occasions: readonly Occasion[];
+    readonly operations: readonly DiskOperation[];
     readonly faults: readonly DiskFault[];
     readonly rounds: number;
   },
 ): void {
-  const { occasions, faults, rounds } = options;
-  const pairs = faults.flatMap((fault) => occasions.map((occasion) => ({ occasion, fault })));
+  const { operations, faults, rounds } = options;
+  const pairs = faults.flatMap((fault) => operations.map((operation) => ({ operation, fault })));
   const first = ((cluster.seed - 1) * rounds) % pairs.length;
   const share = [...pairs, ...pairs].slice(first, first + rounds);
-  for (const { occasion, fault } of cluster.draw.shuffle(share))
-    playRound(cluster, occasion, fault);
+  for (const { operation, fault } of cluster.draw.shuffle(share))
+    playRound(cluster, operation, fault);
   raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
 }
 
@@ -180,16 +180,16 @@ const HEALTHY_DISK = { writeMs: 0.1, fsyncMs: 1 };
 /** On the slower disks, messages arrive in the middle of a write, an fsync or a recovery. */
 const DISKS = [HEALTHY_DISK, { writeMs: 0.1, fsyncMs: 12 }, { writeMs: 6, fsyncMs: 6 }];
 
-function playRound(cluster: RaftCluster, occasion: Occasion, fault: DiskFault): void {
+function playRound(cluster: RaftCluster, operation: DiskOperation, fault: DiskFault): void {
   const { draw } = cluster;
   const { leader } = raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
   const roles = { leader, follower: draw.pick(without(cluster.nodes, leader)) };
-  const victim = roles[occasion.victim];
-  occasion.prepare?.(cluster, roles);
-  cluster.note(`${victim} ${occasion.text}`);
+  const victim = roles[operation.victim];
+  operation.prepare?.(cluster, roles);
+  cluster.note(`${victim} ${operation.text}`);
   cluster.disk(victim, draw.pick(DISKS));
   cluster.onCrash(victim, draw.pick(['lose', 'lose', 'torn', 'torn', 'seeded', 'keep'] as const));
-  strike(cluster, { occasion, fault, roles, victim });
+  strike(cluster, { operation, fault, roles, victim });
   cluster.crash(victim);
   cluster.disarm(victim);
   cluster.filter(undefined);
@@ -200,12 +200,12 @@ function playRound(cluster: RaftCluster, occasion: Occasion, fault: DiskFault): 
   cluster.disk(victim, HEALTHY_DISK);
 }
 
-/** Begins the occasion, and returns when the fault has had its effect or has not been reached. */
+/** Begins the operation, and returns when the fault has had its effect or has not been reached. */
 function strike(
   cluster: RaftCluster,
-  round: { occasion: Occasion; fault: DiskFault; roles: Roles; victim: NodeId },
+  round: { operation: DiskOperation; fault: DiskFault; roles: Roles; victim: NodeId },
 ): void {
-  const { occasion, fault, roles, victim } = round;
+  const { operation, fault, roles, victim } = round;
   const operations = () => cluster.boundaryCount(victim, 'write');
   const fsyncs = () => cluster.boundaryCount(victim, 'fsync');
   const [operationsBefore, fsyncsBefore] = [operations(), fsyncs()];
@@ -214,12 +214,12 @@ function strike(
       victim,
       fault.at,
       fault.nth,
-      fault.at === 'send' ? occasion.message : undefined,
+      fault.at === 'send' ? operation.message : undefined,
     );
   else if (fault.nth === 1) cluster.failNextFsync(victim);
-  occasion.begin?.(cluster, roles);
+  operation.begin?.(cluster, roles);
   const isDown = () => !cluster.isUp(victim);
-  if (occasion.isSlow) cluster.runUntil(() => isDown() || operations() > operationsBefore, 1500);
+  if (operation.isSlow) cluster.runUntil(() => isDown() || operations() > operationsBefore, 1500);
   proposeMeanwhile(cluster, [cluster.draw.real(0, 3), 8, 20, 45]);
   if (fault.at !== 'failed fsync') {
     cluster.runUntil(isDown, 100);
@@ -227,7 +227,7 @@ function strike(
   }
   if (fault.nth > 1 && cluster.runUntil(() => fsyncs() >= fsyncsBefore + fault.nth - 1, 100))
     cluster.failNextFsync(victim);
-  if (!cluster.runUntil(() => holdingsOf(cluster).failedFsyncAtMs(victim) !== undefined, 100))
+  if (!cluster.runUntil(() => receivedStateOf(cluster).failedFsyncAtMs(victim) !== undefined, 100))
     return;
   // A node that is not silent gets the chance to promise more, or to campaign.
   proposeMeanwhile(cluster, [20, SILENT_WITHIN_MS + 20]);

@@ -63,7 +63,7 @@ export const NETWORK_FAULTS = {
 export const DISK_FAULTS = { crash, powerFailure, slowDisk: { maxMs: 200 }, failedFsync };
 
 /** A part of the envelope with short faults and small commands, in which runs are cheap. */
-export const briskEnvelope = (
+export const shortFaultEnvelope = (
   faults: Envelope['faults'],
   what: readonly RaftInput['what'][],
 ): Envelope<RaftInput> => ({

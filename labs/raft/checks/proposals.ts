@@ -3,7 +3,7 @@
 import type { NodeId } from 'faultlab';
 import type { Command, LogIndex, Proposal, RaftOutputs, Term } from '../contract.ts';
 import { formatCommand } from './commands.ts';
-import { holdingsOf } from './holdings.ts';
+import { receivedStateOf } from './received-state.ts';
 import { Table } from './table.ts';
 import type { RaftCluster } from './types.ts';
 
@@ -31,7 +31,7 @@ export class Proposals {
 
   /** Returns undefined if the node does not lead. */
   propose(node: NodeId, command: Command): Accepted | undefined {
-    holdingsOf(this.#cluster).recordProposal(command);
+    receivedStateOf(this.#cluster).recordProposal(command);
     const role = this.#cluster.inspect(node)?.role;
     this.#isProposing = true;
     const answer: Proposal | undefined = this.#cluster.invoke(node, 'propose', command);

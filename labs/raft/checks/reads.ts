@@ -4,7 +4,7 @@ import { type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { LogIndex } from '../contract.ts';
 import { contactsOf } from './contacts.ts';
-import { holdingsOf } from './holdings.ts';
+import { receivedStateOf } from './received-state.ts';
 import { machinesOf } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';
 import { raft } from './workload.ts';
@@ -73,7 +73,7 @@ function expectFresh(cluster: RaftCluster, node: NodeId, answer: LogIndex, commi
 
 /** A fresh answer is luck, unless a majority has spoken since the call. */
 function expectConfirmed(cluster: RaftCluster, { node, atMs }: Read, heard: readonly NodeId[]) {
-  if (2 * (heard.length + 1) > cluster.nodes.length || holdingsOf(cluster).hasOwnRpcs) return;
+  if (2 * (heard.length + 1) > cluster.nodes.length || receivedStateOf(cluster).hasOwnRpcs) return;
   cluster.fail({
     kind: 'safety',
     ruleId: 'unconfirmed-read',

@@ -15,12 +15,12 @@ import {
   stability,
 } from './clauses.ts';
 import {
-  briskEnvelope,
   DISK_FAULTS,
   ENVELOPE,
   LONGEST_COMMAND_CHARACTERS,
   NETWORK_FAULTS,
   type RaftInput,
+  shortFaultEnvelope,
 } from './envelope.ts';
 import { read, readOnLeaders } from './reads.ts';
 import { machinesOf } from './state-machines.ts';
@@ -99,14 +99,14 @@ const ALL_CLAUSES = [
 ];
 
 export const SWARMS = {
-  elections: swarmOver(briskEnvelope(NETWORK_FAULTS, ['idle']), [campaigns, election, calm]),
-  replication: swarmOver(briskEnvelope(NETWORK_FAULTS, ['propose', 'propose', 'misdirect']), [
+  elections: swarmOver(shortFaultEnvelope(NETWORK_FAULTS, ['idle']), [campaigns, election, calm]),
+  replication: swarmOver(shortFaultEnvelope(NETWORK_FAULTS, ['propose', 'propose', 'misdirect']), [
     campaigns,
     election,
     commits,
     calm,
   ]),
-  persistence: swarmOver(briskEnvelope(ALL_FAULTS, ['propose', 'propose', 'misdirect']), [
+  persistence: swarmOver(shortFaultEnvelope(ALL_FAULTS, ['propose', 'propose', 'misdirect']), [
     silence,
     campaigns,
     election,
@@ -114,13 +114,27 @@ export const SWARMS = {
     durability,
   ]),
   snapshots: swarmOver(
-    briskEnvelope(ALL_FAULTS, ['propose', 'propose', 'propose', 'snapshot', 'snapshot', 'compact']),
+    shortFaultEnvelope(ALL_FAULTS, [
+      'propose',
+      'propose',
+      'propose',
+      'snapshot',
+      'snapshot',
+      'compact',
+    ]),
     [silence, campaigns, election, commits, snapshotsKept, durability],
   ),
   reads: swarmOver(
-    briskEnvelope(NETWORK_FAULTS, ['propose', 'propose', 'read', 'read', 'misdirect', 'snapshot']),
+    shortFaultEnvelope(NETWORK_FAULTS, [
+      'propose',
+      'propose',
+      'read',
+      'read',
+      'misdirect',
+      'snapshot',
+    ]),
     [checkQuorum, election, commits, reads, stability],
   ),
-  brisk: swarmOver(briskEnvelope(ALL_FAULTS, ENVELOPE.inputs.what), ALL_CLAUSES),
+  brisk: swarmOver(shortFaultEnvelope(ALL_FAULTS, ENVELOPE.inputs.what), ALL_CLAUSES),
   wholeEnvelope: swarmOver(ENVELOPE, ALL_CLAUSES),
 };

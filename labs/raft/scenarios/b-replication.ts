@@ -2,8 +2,9 @@
 
 import { planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { AWKWARD_TEXT } from '../checks/commands.ts';
+import { SPECIAL_CHARACTERS } from '../checks/commands.ts';
 import { BACKLOG_MAX, LONGEST_COMMAND_CHARACTERS, LONGEST_FAULT_MS } from '../checks/envelope.ts';
+import { injectIntoMinority } from '../checks/follower-faults.ts';
 import { shortTerms } from '../checks/plans/leader-changes.ts';
 import { actions, drawPlan } from '../checks/plans/steady.ts';
 import { COSTLY, RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
@@ -18,7 +19,6 @@ import {
   makeLeader,
 } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
-import { troubleMinority } from '../checks/troubles.ts';
 import type { RaftContract, RaftMessage } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 
@@ -497,7 +497,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     lookAt: 'what makes the leader send again, when a message or its reply never arrives?',
     run(cluster) {
       raft(cluster).commit();
-      troubleMinority(cluster);
+      injectIntoMinority(cluster);
     },
   },
   {
@@ -515,7 +515,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       cluster.isolate(isolated);
       cluster.run(LONGEST_FAULT_MS);
       const longest = workload.newCommand(LONGEST_COMMAND_CHARACTERS);
-      for (const command of ['', 'null', '0', 'same', 'same', AWKWARD_TEXT, longest])
+      for (const command of ['', 'null', '0', 'same', 'same', SPECIAL_CHARACTERS, longest])
         workload.propose(leader, command);
       workload.expectCaughtUp({ nodes });
       workload.proposeMany(leader, BACKLOG_MAX);

@@ -3,12 +3,12 @@
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { CRASHES, crossDiskFaults, FAILED_FSYNCS, LOG_OCCASIONS } from '../checks/disk-faults.ts';
-import { holdingsOf } from '../checks/holdings.ts';
+import { CRASHES, crossDiskFaults, FAILED_FSYNCS, LOG_OPERATIONS } from '../checks/disk-faults.ts';
 import { expectCampaigns } from '../checks/leadership.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
 import { shortTerms } from '../checks/plans/leader-changes.ts';
 import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { receivedStateOf } from '../checks/received-state.ts';
 import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import {
   crashWhileProposing,
@@ -228,7 +228,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       electAndCommit(cluster, n1);
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       cluster.isolate(n3);
-      holdingsOf(cluster).areRetriesVoid = true;
+      receivedStateOf(cluster).areRetriesVoid = true;
       cluster.failNextFsync(n2);
       const leader = workload.leader([n1, n2]) ?? n1;
       const commands = [1, 2, 3].map(() => {
@@ -527,7 +527,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: { test: 6, grade: 30 },
     lookAt: 'what do the files look like after this crash, and after the next one?',
     run: (cluster) =>
-      crossDiskFaults(cluster, { occasions: LOG_OCCASIONS, faults: CRASHES, rounds: 18 }),
+      crossDiskFaults(cluster, { operations: LOG_OPERATIONS, faults: CRASHES, rounds: 18 }),
   },
   {
     id: 'C19',
@@ -537,7 +537,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: SCRIPTED,
     lookAt: 'does every fsync report to the same place: of a vote, of entries, and at a boot?',
     run: (cluster) =>
-      crossDiskFaults(cluster, { occasions: LOG_OCCASIONS, faults: FAILED_FSYNCS, rounds: 9 }),
+      crossDiskFaults(cluster, { operations: LOG_OPERATIONS, faults: FAILED_FSYNCS, rounds: 9 }),
   },
   {
     id: 'C20',

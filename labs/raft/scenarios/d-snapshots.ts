@@ -7,9 +7,10 @@ import {
   CRASHES,
   crossDiskFaults,
   FAILED_FSYNCS,
-  SNAPSHOT_OCCASIONS,
+  SNAPSHOT_OPERATIONS,
 } from '../checks/disk-faults.ts';
 import { LONGEST_SNAPSHOT_CHARACTERS } from '../checks/envelope.ts';
+import { injectIntoMinority } from '../checks/follower-faults.ts';
 import { lastPositionOf } from '../checks/messages.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
 import { shortTerms } from '../checks/plans/leader-changes.ts';
@@ -27,7 +28,6 @@ import {
   makeLeader,
 } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
-import { troubleMinority } from '../checks/troubles.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 
@@ -459,7 +459,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const { draw, nodes } = cluster;
       raft(cluster).commit();
-      troubleMinority(cluster, {
+      injectIntoMinority(cluster, {
         afterCommand(leader) {
           const node = draw.pick([leader, draw.pick(nodes)]);
           if (draw.chance(0.6)) machinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, 2) });
@@ -479,7 +479,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const faults = [...CRASHES, ...FAILED_FSYNCS];
       machinesOf(cluster).snapshotCharacters = 100;
-      crossDiskFaults(cluster, { occasions: SNAPSHOT_OCCASIONS, faults, rounds: 20 });
+      crossDiskFaults(cluster, { operations: SNAPSHOT_OPERATIONS, faults, rounds: 20 });
       raft(cluster).commit();
       expectSecondSnapshotKept(cluster, cluster.draw.pick(cluster.nodes));
     },

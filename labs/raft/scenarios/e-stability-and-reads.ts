@@ -2,6 +2,7 @@
 
 import { type NodeId, planned, type Scenario, sortNodes } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
+import { injectIntoMinority } from '../checks/follower-faults.ts';
 import { expectSteppedDown, expectUndisturbed, usesPreVote } from '../checks/leadership.ts';
 import { actions, drawPlan } from '../checks/plans/steady.ts';
 import {
@@ -15,7 +16,6 @@ import {
 import { COSTLY, RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import { electAndCommit, firstFollowerOf, isCampaign, makeLeader } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
-import { troubleMinority } from '../checks/troubles.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 import type { RequestVoteArgs } from '../contract.ts';
@@ -356,8 +356,8 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = raft(cluster);
       const { leader } = workload.commit();
-      const friends = withoutMajority(cluster, leader);
-      const rest = without(cluster.nodes, ...friends);
+      const minority = withoutMajority(cluster, leader);
+      const rest = without(cluster.nodes, ...minority);
       // The leader's clock is slow, so that it is still waiting when the replies come.
       const lateMs = 2500;
       const arrivesMs = cluster.nowMs + lateMs;
@@ -367,7 +367,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       workload.propose(leader);
       cluster.run(120);
       cluster.filter((m) =>
-        friends.includes(m.to) === friends.includes(m.from) ? undefined : 'drop',
+        minority.includes(m.to) === minority.includes(m.from) ? undefined : 'drop',
       );
       cluster.note(
         `${leader} hears no majority any more; replies of ${sortNodes(rest)} are still on their way`,
@@ -398,11 +398,11 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     lookAt: 'what can a minority do to a leader, or keep from it?',
     run(cluster) {
       const first = raft(cluster).commit();
-      troubleMinority(cluster, {
+      injectIntoMinority(cluster, {
         afterCommand(leader) {
           if (usesPreVote(cluster)) expectIndex(cluster, read(cluster, leader));
         },
-        afterTrouble(what) {
+        afterFault(what) {
           if (usesPreVote(cluster)) expectUndisturbed(cluster, first, `then this was all: ${what}`);
         },
       });

@@ -61,7 +61,7 @@ export const envelope = {
 } satisfies Envelope<SeriesInput<ReplicaKind>>;
 
 /** The envelope with faults just long enough for a failover or two, where a run costs less. */
-export const briskEnvelope = {
+export const shortFaultEnvelope = {
   ...envelope,
   faults: {
     ...envelope.faults,

@@ -92,7 +92,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         kind: 'safety',
         ruleId: 'promise-forgotten',
         rule: 'A promise to a new epoch is durable before it is announced, and kept (contract, FenceReply)',
-        evidence: `${from} had ${breach.promise}; at ${formatSeconds(context.nowMs)} it ${breach.deed}`,
+        evidence: `${from} had ${breach.promise}; at ${formatSeconds(context.nowMs)} it ${breach.response}`,
         lookAt: 'where is the promise, and who looks at it before anything is taken?',
       });
     if (!body.ok) return;
@@ -117,10 +117,10 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
       const isNew = end.index > (this.#promised.get(from)?.upTo ?? 0);
       if (!(body.ok && isNew) && body.epoch >= promised.epoch) return undefined;
       const request = `an ${method} of epoch ${args.epoch}`;
-      const deed = body.ok
+      const response = body.ok
         ? `said ok to ${request}`
         : `refused ${request}, and named ${body.epoch} as the highest epoch that it had promised`;
-      return { promise: promised.description, deed };
+      return { promise: promised.description, response };
     }
     // The fence has overtaken this request, and the sender will count a copy that it did not report.
     const fence = this.#latestFences.get(from);
@@ -129,7 +129,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
     if (args.epoch >= fence.epoch) return undefined;
     return {
       promise: `answered the fence of epoch ${fence.epoch} at ${formatSeconds(fence.atMs)} that its log ended at index ${fence.index}`,
-      deed: `said ok to index ${end.index}, which had come before the fence, in epoch ${args.epoch}`,
+      response: `said ok to index ${end.index}, which had come before the fence, in epoch ${args.epoch}`,
     };
   }
 

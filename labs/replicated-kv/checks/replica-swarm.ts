@@ -10,7 +10,7 @@ import {
 import { caseOf } from '../../kit/cases.ts';
 import { type Mode, VIEW_SERVICE } from '../contract.ts';
 import { clauses } from './clauses.ts';
-import { briskEnvelope, type ReplicaKind, type SeriesInput } from './envelope.ts';
+import { type ReplicaKind, type SeriesInput, shortFaultEnvelope } from './envelope.ts';
 import { ODD_PAIRS } from './keys.ts';
 import { replicaWorkload } from './replica-workload.ts';
 import { sessionWorkload } from './session-workload.ts';
@@ -104,11 +104,11 @@ const REPLICATION = {
 
 /** The swarm of part B, which has no failover: the primary stays up, and in touch with `v1`. */
 export function followerSwarm() {
-  const { faults } = briskEnvelope;
+  const { faults } = shortFaultEnvelope;
   const scenario = swarm<ReplicatedKvContract, Input>({
     ...OPTIONS,
     envelope: withoutReads({
-      ...briskEnvelope,
+      ...shortFaultEnvelope,
       faults: {
         ...faults,
         partition: { of: ['n'] },

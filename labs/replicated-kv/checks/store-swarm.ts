@@ -12,8 +12,8 @@ const HOT_KEYS = numberedKeys(3);
 /** Leaves room for no record, for some, or for some but not for a second log. */
 function fillDisk(cluster: Cluster, draw: Draw): void {
   const { s1 } = cluster.ids;
-  const roomBytes = draw.pick([0, 300, 3000]);
-  cluster.limitDisk(s1, cluster.diskBytes(s1) + roomBytes);
+  const freeBytes = draw.pick([0, 300, 3000]);
+  cluster.limitDisk(s1, cluster.diskBytes(s1) + freeBytes);
   cluster.after(draw.pick([3, 30]), () => cluster.limitDisk(s1, Number.POSITIVE_INFINITY));
 }
 

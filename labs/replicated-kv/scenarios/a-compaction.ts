@@ -57,9 +57,9 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
     workload.expectPut(s1, 'on a disk without any fault');
     const [, first = s1, ...twins] = cluster.nodes;
     const { compacts, calmRounds, writes, fsyncs } = probe(cluster, first);
-    const roomBytes = (FAULTY_ROUNDS + 0.5) * ROUND_BYTES;
+    const freeBytes = (FAULTY_ROUNDS + 0.5) * ROUND_BYTES;
     const fillDisk = (store: NodeId) =>
-      cluster.limitDisk(store, cluster.diskBytes(store) + roomBytes);
+      cluster.limitDisk(store, cluster.diskBytes(store) + freeBytes);
     const faults = [
       fillDisk,
       ...writes.map((n) => (store: NodeId) => cluster.crashAt(store, 'write', n)),

@@ -3,7 +3,7 @@ import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst } from '../../kit/faults.ts';
 import { expectQuiet } from '../checks/costs.ts';
-import { briskEnvelope } from '../checks/envelope.ts';
+import { shortFaultEnvelope } from '../checks/envelope.ts';
 import { expectOnAllDisks, expectRecovered } from '../checks/recovery.ts';
 import { swarmOver, withoutReads } from '../checks/replica-swarm.ts';
 import {
@@ -217,6 +217,6 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     seeds: SWARM_C,
     lookAt: 'which replica was primary of which epoch, and what had the others promised by then?',
-    ...swarmOver(withoutReads(briskEnvelope)),
+    ...swarmOver(withoutReads(shortFaultEnvelope)),
   },
 ];

@@ -2,7 +2,7 @@
 
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
-import { briskEnvelope } from '../checks/envelope.ts';
+import { shortFaultEnvelope } from '../checks/envelope.ts';
 import { swarmOver } from '../checks/replica-swarm.ts';
 import {
   FAILOVER_WITHIN_MS,
@@ -19,9 +19,9 @@ import { type Mode, VIEW_SERVICE } from '../contract.ts';
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 
 const READ_HEAVY = {
-  ...briskEnvelope,
+  ...shortFaultEnvelope,
   inputs: {
-    ...briskEnvelope.inputs,
+    ...shortFaultEnvelope.inputs,
     kinds: [
       ['put', 'read'],
       ['put', 'get', 'read', 'read'],

@@ -82,7 +82,7 @@ export const envelope = {
 } satisfies Envelope<ShardInput>;
 
 /** The envelope with short faults, where a run costs a fifth as much. */
-export const briskEnvelope = {
+export const shortFaultEnvelope = {
   ...envelope,
   faults: { ...envelope.faults, duplication: { maxMs: 900 }, delay: { maxMs: 900 } },
   longestFaultMs: 1000,

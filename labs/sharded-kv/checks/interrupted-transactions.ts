@@ -28,7 +28,7 @@ export const CLIENT_COUNT = 9;
 export const DECIDED_STEP = 3;
 
 /** How long rivals have to get past a lock. A client may first have to find a new leader. */
-const RIVALS_MS = 500;
+const CONTENTION_MS = 500;
 /** Longer than a coordinator is likely to wait for a vote. */
 const SHORT_OUTAGE_MS = 4000;
 const HOME_SHARDS = { p: 0, q: 8 };
@@ -81,7 +81,7 @@ export function interruptTransaction(
   startReaders(cluster, keys);
   // Before the first promise, a write would only make the transaction begin again.
   const expectOverwritten = step > 1 ? startWriters(cluster, keys) : undefined;
-  cluster.run(RIVALS_MS);
+  cluster.run(CONTENTION_MS);
   if (interruption.kind === 'outage') {
     const { c3, c5 } = cluster.ids;
     expectNoFlood(cluster, [c3, c5], 'their keys were locked');
@@ -182,7 +182,7 @@ export function overwriteMovedRead(
   cluster.run(30); // lets the first shard log its promise
   moveToR(cluster, kind, keys[side]);
   txns.invokePlain(c3, txns.append(read), () => txns.invokePlain(c3, get(written)));
-  cluster.run(RIVALS_MS);
+  cluster.run(CONTENTION_MS);
   thaw(cluster);
   txns.settle();
   return [read, lower, written];

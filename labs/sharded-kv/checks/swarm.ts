@@ -1,13 +1,13 @@
 /** The lab's swarm, for scenarios and hunts. */
 import { type Cluster, type Envelope, type NodeId, swarm } from 'faultlab';
 import { clauses } from './clauses.ts';
-import { briskEnvelope, type ShardInput } from './envelope.ts';
+import { type ShardInput, shortFaultEnvelope } from './envelope.ts';
 import { CONTROLLERS, observedState } from './observed-state.ts';
 import { trafficOf } from './traffic.ts';
 import type { ShardedKvContract } from './types.ts';
 
 const PROGRESS = ['progress', 'not-settled'];
-const TIDINESS = ['garbage', 'not-quiet'];
+const CLEANUP = ['garbage', 'not-quiet'];
 /** These checks end with a power failure, which would revive a group that is stuck. So they are last. */
 const HISTORIES = ['changes', 'linearizability', 'snapshots', 'serializability'];
 
@@ -33,8 +33,12 @@ function groups(cluster: Cluster<ShardedKvContract>): NodeId[][] {
   ];
 }
 
-export function shardSwarm({ kinds, mustBeTidy = false, envelope = briskEnvelope }: SwarmScope) {
-  const checked = [...PROGRESS, ...(mustBeTidy ? TIDINESS : []), ...HISTORIES];
+export function shardSwarm({
+  kinds,
+  mustBeTidy = false,
+  envelope = shortFaultEnvelope,
+}: SwarmScope) {
+  const checked = [...PROGRESS, ...(mustBeTidy ? CLEANUP : []), ...HISTORIES];
   return swarm<ShardedKvContract, ShardInput>({
     envelope: { ...envelope, inputs: { ...envelope.inputs, kinds } },
     clauses: checked.flatMap((id) => clauses.filter((clause) => clause.id === id)),

@@ -94,7 +94,7 @@ function expectStill(cluster: Cluster<ShardedKvContract>, num: number, what: str
 }
 
 /** The ways in which A8 brings a request back. */
-const COMEBACKS = ['behind the next', 'once it is possible', 'after a minute'] as const;
+const REDELIVERIES = ['behind the next', 'once it is possible', 'after a minute'] as const;
 
 /** The faults that are injected on the controllers. */
 const FAULTS = ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'] as const;
@@ -359,15 +359,15 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'an old request makes no configuration, whenever it comes back',
     points: 1,
     nodes: { k: 3, c: 20 },
-    seeds: seedsFor(COMEBACKS),
+    seeds: seedsFor(REDELIVERIES),
     lookAt: 'what does apply remember of each operator, for how long, and what does it compare?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       const latestNum = () => workload.observed.latestConfig.num;
       workload.changeAndWait(c1, join('p'));
-      const comeback = caseOf(cluster, COMEBACKS);
-      if (comeback === 'behind the next') {
+      const redelivery = caseOf(cluster, REDELIVERIES);
+      if (redelivery === 'behind the next') {
         for (const id of ['q', 'r', 's']) {
           const num = latestNum() + 2;
           const changes = { first: join(id), second: leave(id) };
@@ -376,7 +376,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         }
         const second = { kind: 'query', num: -1 } as const;
         repeatBehindNext(cluster, { group: CONTROLLERS, client: c1, first: join('q'), second });
-      } else if (comeback === 'once it is possible') {
+      } else if (redelivery === 'once it is possible') {
         delayNextRequest(cluster, c1, 3000);
         workload.changeAndWait(c1, leave('q'), { newConfigs: 0 });
         const { num } = workload.changeAndWait(c2, join('q'));

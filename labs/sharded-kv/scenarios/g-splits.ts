@@ -378,11 +378,11 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const after = meter.measure({ hot, other });
       cluster.filter(undefined);
       for (const line of formatComparison(before, after)) cluster.reportMetric(line);
-      const isRelieved =
+      const isFaster =
         after.percentToP <= 75 &&
         after.hotPerSecond >= 1.3 * before.hotPerSecond &&
         after.otherKeyLatencyMs <= 0.9 * before.otherKeyLatencyMs;
-      cluster.expect(isRelieved, {
+      cluster.expect(isFaster, {
         kind: 'liveness',
         ruleId: 'not-relieved',
         rule: 'Once half of a hot shard has moved to another group, it is no longer a burden to the first (handout, Part G)',

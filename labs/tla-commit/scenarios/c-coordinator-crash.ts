@@ -4,7 +4,7 @@ import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 const constants = { Mortal: 'TRUE' };
 
 /** The ways in which `LabLeavesOne` blocks, by the decision at that time. */
-const NEGLECTS = {
+const BLOCKING_CASES = {
   none: 'never decides although all are prepared',
   committed: 'tells its commit to all but one',
   aborted: 'tells its abort to all but one',
@@ -96,7 +96,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
           evidence: 'they accept a coordinator that dies and is not replaced',
         },
-        ...Object.entries(NEGLECTS).map(
+        ...Object.entries(BLOCKING_CASES).map(
           ([decision, what]): ModelCheck => ({
             protocol: 'LabLeavesOne',
             constants: { Stuck: `"${decision}"` },

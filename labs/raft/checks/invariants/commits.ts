@@ -6,10 +6,10 @@
 import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { LogIndex, RaftOutputs, Term } from '../../contract.ts';
-import { holdingsOf } from '../holdings.ts';
 import { membersOf } from '../members.ts';
 import type { MessageHistory } from '../message-history.ts';
 import { confirmedBy, formatPosition, isLeaderMessage, lastPositionOf } from '../messages.ts';
+import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 
 type Applied = RaftOutputs['apply'];
@@ -68,7 +68,7 @@ export function commitsAreSafe(
     onEmit(node, name, value, context) {
       if (name !== 'apply' || value.index <= highestApplied) return;
       highestApplied = value.index;
-      if (holdingsOf(context).hasOwnRpcs) return;
+      if (receivedStateOf(context).hasOwnRpcs) return;
       const failure =
         earlyCommitOf(node, value, [...terms.values()], context) ??
         (hasDisk ? unsyncedCommitOf(node, value, context) : undefined);
@@ -80,7 +80,9 @@ export function commitsAreSafe(
 
 /** Sole members apply before `inspect` has shown them as leaders, so `applier` counts anyway. */
 const holdersOf = (applier: NodeId, entry: Applied, context: InvariantContext) =>
-  membersOf(context).filter((node) => node === applier || holdingsOf(context).mayHave(node, entry));
+  membersOf(context).filter(
+    (node) => node === applier || receivedStateOf(context).mayHave(node, entry),
+  );
 
 function earlyCommitOf(
   node: NodeId,
@@ -115,11 +117,11 @@ function earlyCommitOf(
 }
 
 function unsyncedCommitOf(node: NodeId, entry: Applied, context: InvariantContext) {
-  const holdings = holdingsOf(context);
+  const received = receivedStateOf(context);
   const holders = holdersOf(node, entry, context);
   const unsynced = holders.filter(
     (id) =>
-      holdings.isUnsynced(id, entry) || holdings.isProposalUnsynced(id, entry.term, entry.command),
+      received.isUnsynced(id, entry) || received.isProposalUnsynced(id, entry.term, entry.command),
   );
   if (2 * (holders.length - unsynced.length) > membersOf(context).length) return undefined;
   return {

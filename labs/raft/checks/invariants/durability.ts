@@ -2,8 +2,8 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
-import { holdingsOf } from '../holdings.ts';
 import { lastPositionOf } from '../messages.ts';
+import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 
 /** Within this time of a failed fsync, what a node had begun before may still send a message. */
@@ -15,7 +15,7 @@ export const SILENT_WITHIN_MS = 100;
  */
 export function durableBeforeReply(): Invariant<RaftContract> {
   const fail = (node: NodeId, what: string, context: InvariantContext) => {
-    const failedMs = holdingsOf(context).failedFsyncAtMs(node);
+    const failedMs = receivedStateOf(context).failedFsyncAtMs(node);
     const why =
       failedMs === undefined
         ? 'with no fsync done since the request arrived'
@@ -35,11 +35,11 @@ export function durableBeforeReply(): Invariant<RaftContract> {
       if (m.kind === 'request') return;
       if (m.method === 'requestVote' && m.body.voteGranted) {
         const { term, candidateId } = m.args;
-        if (holdingsOf(context).isVoteUnsynced(m.from, m.args))
+        if (receivedStateOf(context).isVoteUnsynced(m.from, m.args))
           fail(m.from, `grants its vote of term ${term} to ${candidateId}`, context);
       } else if (m.method === 'appendEntries' && m.body.success && m.args.entries.length > 0) {
         const last = lastPositionOf(m.args);
-        if (holdingsOf(context).isUnsynced(m.from, last))
+        if (receivedStateOf(context).isUnsynced(m.from, last))
           fail(m.from, `acknowledges index ${last.index} (term ${last.term})`, context);
       }
     },

@@ -8,8 +8,8 @@
 
 import type { Hunt, Invariant } from 'faultlab';
 import { trackContacts } from '../contacts.ts';
-import { trackHoldings } from '../holdings.ts';
 import { MessageHistory } from '../message-history.ts';
+import { trackReceivedState } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 import { commitsAreSafe } from './commits.ts';
 import { durableBeforeReply, silentAfterFailedFsync, termsSurviveCrashes } from './durability.ts';
@@ -36,7 +36,7 @@ export function invariants({
   return [
     history.invariant,
     wellFormed(),
-    trackHoldings(),
+    trackReceivedState(),
     trackContacts(),
     electionSafety(),
     statesMatchMessages(),

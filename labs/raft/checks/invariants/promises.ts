@@ -6,9 +6,9 @@
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { LogIndex, RaftState, Term } from '../../contract.ts';
-import { holdingsOf } from '../holdings.ts';
 import { formatPosition, isLeaderMessage, isOwnRpc, lastPositionOf } from '../messages.ts';
 import { forgetPromises, type NodePromises, promisesOf } from '../promises.ts';
+import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 
 interface Subject {
@@ -99,7 +99,7 @@ function expectNoStaleSuffix(
   const { heldEntry, vote } = promises;
   const hasLed = vote?.term === state.term && vote.candidate === node;
   if (heldEntry?.term !== state.term || heldEntry.index === 0 || hasLed) return;
-  if (holdingsOf(context).hasOwnRpcs) return;
+  if (receivedStateOf(context).hasOwnRpcs) return;
   context.fail({
     kind: 'safety',
     ruleId: 'replaced-entries-kept',

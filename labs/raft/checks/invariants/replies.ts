@@ -6,9 +6,9 @@
 import type { Invariant, InvariantContext } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { Term } from '../../contract.ts';
-import { holdingsOf } from '../holdings.ts';
 import { formatPosition, isBehind, isOwnRpc } from '../messages.ts';
 import { type HeldEntry, promisesOf } from '../promises.ts';
+import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract, RaftMessage } from '../types.ts';
 
 type Reply = Extract<RaftMessage, { kind: 'reply' }>;
@@ -98,7 +98,7 @@ function expectUpToDate(
 function expectPreviousEntry(m: Reply, context: InvariantContext): void {
   if (m.method !== 'appendEntries' || !m.body.success) return;
   const previous = { index: m.args.prevLogIndex, term: m.args.prevLogTerm };
-  if (holdingsOf(context).mayHave(m.from, previous)) return;
+  if (receivedStateOf(context).mayHave(m.from, previous)) return;
   context.fail({
     kind: 'safety',
     ruleId: 'conflict-kept',
@@ -111,7 +111,7 @@ function expectPreviousEntry(m: Reply, context: InvariantContext): void {
 
 function expectRealLastEntry(m: VoteMessage, context: InvariantContext): void {
   const last = { index: m.args.lastLogIndex, term: m.args.lastLogTerm };
-  if (holdingsOf(context).mayHave(m.from, last)) return;
+  if (receivedStateOf(context).mayHave(m.from, last)) return;
   context.fail({
     kind: 'safety',
     ruleId: 'wrong-last-entry',

@@ -1,6 +1,6 @@
 /**
- * A store with one agenda instead of a wait in each call. Commits and reads at a timestamp are sorted by
- * their timestamps, and run when these are certainly past. So the history holds only what may be seen,
+ * A store with one queue instead of a wait in each call. Commits and reads at a timestamp are sorted
+ * by their timestamps, and run when these are certainly past. So the history holds only what may be seen,
  * in order. Timestamps need not rise in the order of the calls: when the interval shrinks, a later
  * commit overtakes one that still waits.
  */
@@ -22,7 +22,7 @@ export default class Store implements StoreLike {
   /** The versions of each key whose timestamps are past, oldest first. */
   readonly #history = new Map<string, Version[]>();
   /** By timestamp. A commit comes before the reads at its timestamp. */
-  readonly #agenda: Task[] = [];
+  readonly #pending: Task[] = [];
   /** Everything below this is past. It stays so when the clock is set back. */
   #horizon = Number.NEGATIVE_INFINITY;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -34,7 +34,7 @@ export default class Store implements StoreLike {
   /** @see StoreLike.commit */
   commit(key: string, value: string): Promise<number> {
     let at = this.#time.now().latestMs;
-    for (const task of this.#agenda) if (task.kind === 'commit' && task.at === at) at += STEP_MS;
+    for (const task of this.#pending) if (task.kind === 'commit' && task.at === at) at += STEP_MS;
     return this.#whenPast('commit', at, () => {
       const versions = this.#history.get(key) ?? [];
       versions.push({ value, at });
@@ -60,10 +60,10 @@ export default class Store implements StoreLike {
 
   #whenPast<Result>(kind: Task['kind'], at: number, work: () => Result): Promise<Result> {
     return new Promise((resolve) => {
-      const before = this.#agenda.findLastIndex((task) =>
+      const before = this.#pending.findLastIndex((task) =>
         kind === 'commit' ? task.at < at : task.at <= at,
       );
-      this.#agenda.splice(before + 1, 0, { kind, at, run: () => resolve(work()) });
+      this.#pending.splice(before + 1, 0, { kind, at, run: () => resolve(work()) });
       this.#advance();
     });
   }
@@ -72,13 +72,13 @@ export default class Store implements StoreLike {
   #advance(): void {
     clearTimeout(this.#timer);
     this.#horizon = Math.max(this.#horizon, this.#time.now().earliestMs);
-    for (let [task] = this.#agenda; task !== undefined; [task] = this.#agenda) {
+    for (let [task] = this.#pending; task !== undefined; [task] = this.#pending) {
       if (task.at >= this.#horizon) {
         const waitMs = Math.floor(task.at - this.#horizon) + 1;
         this.#timer = setTimeout(() => this.#advance(), Math.min(waitMs, POLL_MS));
         return;
       }
-      this.#agenda.shift();
+      this.#pending.shift();
       task.run();
     }
   }

@@ -8,7 +8,7 @@ import type { Kv, LockLike, Version } from '../../contract.ts';
 
 const POLL_MS = 60;
 /** How long a free lock is kept for the head of the queue. */
-const COURTESY_MS = 400;
+const RESERVATION_MS = 400;
 
 interface State {
   readonly holder: string | null;
@@ -37,7 +37,7 @@ export default class Lock implements LockLike {
 
       const place = queue.indexOf(me);
       const isNext = place === 0 || queue.length === 0;
-      if (holder === null && (isNext || performance.now() - seen.at >= COURTESY_MS)) {
+      if (holder === null && (isNext || performance.now() - seen.at >= RESERVATION_MS)) {
         if (await this.#write({ holder: me, queue: queue.slice(place + 1) }, version)) return;
       } else if (place < 0) {
         await this.#write({ holder, queue: [...queue, me] }, version);

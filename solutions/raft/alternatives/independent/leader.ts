@@ -11,7 +11,7 @@ import { Progress } from './progress.ts';
 
 const HEARTBEAT_MS = 50;
 /** A leader resigns when a majority has been silent for this many heartbeats (thesis §6.2). */
-const QUORUM_PATIENCE = 16;
+const QUORUM_TIMEOUT_TICKS = 16;
 /** Fits into a message even if each character takes six bytes. */
 const BATCH_CHARS = 128_000;
 
@@ -81,7 +81,7 @@ export class Leader {
 
   #tick(): void {
     for (const progress of this.#followers.values()) progress.tick();
-    if (this.#quorum(0, ({ silence }) => -silence) <= -QUORUM_PATIENCE) {
+    if (this.#quorum(0, ({ silence }) => -silence) <= -QUORUM_TIMEOUT_TICKS) {
       this.#replica.stepDown(this.#term);
       return;
     }

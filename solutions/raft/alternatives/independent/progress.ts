@@ -8,8 +8,8 @@ import type { LogIndex } from '../../contract.ts';
 /** How many batches may be unacknowledged. */
 const WINDOW = 8;
 /** After this many heartbeats without progress, what is in flight counts as lost. */
-const BATCH_PATIENCE = 4;
-const SNAPSHOT_PATIENCE = 10;
+const BATCH_TIMEOUT_TICKS = 4;
+const SNAPSHOT_TIMEOUT_TICKS = 10;
 /** Nothing is sent again to a follower that has been silent for more heartbeats than this. */
 const RESPONSIVE = 2;
 
@@ -23,7 +23,7 @@ export class Progress {
   #streaming = false;
   /** The last index of each unacknowledged message. */
   #inFlight: LogIndex[] = [];
-  #patience = 0;
+  #timeoutTicks = 0;
 
   constructor(next: LogIndex) {
     this.next = next;
@@ -38,7 +38,7 @@ export class Progress {
   }
 
   sentBatch(last: LogIndex): void {
-    if (this.idle) this.#patience = BATCH_PATIENCE;
+    if (this.idle) this.#timeoutTicks = BATCH_TIMEOUT_TICKS;
     this.#inFlight.push(last);
     if (this.#streaming) this.next = last + 1;
   }
@@ -46,7 +46,7 @@ export class Progress {
   sentSnapshot(last: LogIndex): void {
     this.#streaming = false;
     this.#inFlight = [last];
-    this.#patience = SNAPSHOT_PATIENCE;
+    this.#timeoutTicks = SNAPSHOT_TIMEOUT_TICKS;
   }
 
   heard(round: number): void {
@@ -57,7 +57,7 @@ export class Progress {
   acknowledged(index: LogIndex): void {
     if (index <= this.match) return;
     this.match = index;
-    this.#patience = BATCH_PATIENCE;
+    this.#timeoutTicks = BATCH_TIMEOUT_TICKS;
     if (!this.#streaming && index >= this.next - 1) {
       this.#streaming = true;
       this.#inFlight = [];
@@ -74,7 +74,7 @@ export class Progress {
 
   tick(): void {
     this.silence++;
-    if (this.idle || --this.#patience > 0) return;
+    if (this.idle || --this.#timeoutTicks > 0) return;
     if (this.silence <= RESPONSIVE) this.#probe(this.#streaming ? this.match + 1 : this.next);
   }
 

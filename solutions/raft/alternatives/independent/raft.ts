@@ -30,7 +30,7 @@ import { CALL } from './messages.ts';
 /** An election timeout is between this and twice this. */
 const ELECTION_MS = 250;
 /** For this long after a message of its leader, a node supports no candidate (thesis §4.2.3). */
-const LOYALTY_MS = 200;
+const LEADER_LEASE_MS = 200;
 /** How long a batch waits for those that it has overtaken. */
 const REORDER_MS = 30;
 
@@ -212,7 +212,7 @@ export default class Raft implements RaftNode {
     this.#restartTimer();
     const epoch = this.#timerEpoch;
     const { term } = this.#ballot;
-    this.#canvass('preVote', term + 1, () => {
+    this.#requestVotes('preVote', term + 1, () => {
       if (epoch === this.#timerEpoch && term === this.#ballot.term) void this.#campaign(term + 1);
     });
   }
@@ -227,13 +227,13 @@ export default class Raft implements RaftNode {
     // The timeout begins only now, so that a slow disk does not use it up.
     if (epoch === this.#timerEpoch) this.#restartTimer();
     if (!isRunning()) return;
-    this.#canvass('requestVote', term, () => {
-      if (isRunning()) this.#takeOffice(term);
+    this.#requestVotes('requestVote', term, () => {
+      if (isRunning()) this.#becomeLeader(term);
     });
   }
 
   /** Asks all peers, and calls `won` once when a majority, with this node, has said yes. */
-  #canvass(method: 'preVote' | 'requestVote', term: Term, won: () => void): void {
+  #requestVotes(method: 'preVote' | 'requestVote', term: Term, won: () => void): void {
     const { id, peers } = this.#node;
     const { lastIndex, lastTerm } = this.#log;
     const args = { term, candidateId: id, lastLogIndex: lastIndex, lastLogTerm: lastTerm };
@@ -250,7 +250,7 @@ export default class Raft implements RaftNode {
     }
   }
 
-  #takeOffice(term: Term): void {
+  #becomeLeader(term: Term): void {
     this.#isCandidate = false;
     this.#stopTimer();
     this.#leader = new Leader(
@@ -285,7 +285,7 @@ export default class Raft implements RaftNode {
   }
 
   #hasLeader(): boolean {
-    return this.#leader !== undefined || performance.now() - this.#leaderHeardAt < LOYALTY_MS;
+    return this.#leader !== undefined || performance.now() - this.#leaderHeardAt < LEADER_LEASE_MS;
   }
 
   #isUpToDate({ lastLogIndex, lastLogTerm }: RequestVoteArgs): boolean {

@@ -10,14 +10,14 @@ function shareOut(owners: Owners, groups: readonly GroupId[]): Owners {
   const ranked = groups.toSorted((a, b) => held(b) - held(a) || (a < b ? -1 : 1));
   const share = Math.floor(owners.length / groups.length);
   const larger = owners.length % groups.length;
-  const seats = ranked.flatMap((group, rank) =>
+  const slots = ranked.flatMap((group, rank) =>
     Array<GroupId>(rank < larger ? share + 1 : share).fill(group),
   );
   const staying = owners.map((owner) => {
-    const seat = owner === null ? -1 : seats.indexOf(owner);
-    return seat === -1 ? undefined : seats.splice(seat, 1)[0];
+    const slot = owner === null ? -1 : slots.indexOf(owner);
+    return slot === -1 ? undefined : slots.splice(slot, 1)[0];
   });
-  return staying.map((owner) => owner ?? seats.pop() ?? null);
+  return staying.map((owner) => owner ?? slots.pop() ?? null);
 }
 
 /** The configuration that a change makes from this one, or undefined when it is impossible. */

@@ -24,7 +24,7 @@ import {
 import { type Request, ShardState } from './shard.ts';
 
 /** What a leader puts into the log on its own. */
-export type Chore =
+export type LeaderCommand =
   | { readonly kind: 'configure'; readonly config: Config }
   | ({ readonly kind: 'drop' } & MoveArgs)
   | {
@@ -35,10 +35,10 @@ export type Chore =
     }
   | { readonly kind: 'end'; readonly anchor: Shard; readonly attempt: Numbered };
 
-export type Command = Request | PeerMessage | Chore;
+export type Command = Request | PeerMessage | LeaderCommand;
 
 /** A shard as it was when configuration `num` took it away, and where it goes. */
-export interface Parcel extends MoveArgs {
+export interface OutgoingShard extends MoveArgs {
   readonly to: GroupId;
   readonly replicas: readonly NodeId[];
   readonly state: string;
@@ -50,7 +50,7 @@ export class GroupState {
   readonly #id: GroupId;
   #config = NO_CONFIG;
   #served = new Map<Shard, ShardState>();
-  #outbox: Parcel[] = [];
+  #outbox: OutgoingShard[] = [];
 
   constructor(id: GroupId) {
     this.#id = id;
@@ -64,7 +64,7 @@ export class GroupState {
     return this.#served;
   }
 
-  get outbox(): readonly Parcel[] {
+  get outbox(): readonly OutgoingShard[] {
     return this.#outbox;
   }
 
@@ -180,7 +180,8 @@ export class GroupState {
   }
 
   restore(text: string): void {
-    const saved: { config: Config; served: [Shard, string][]; outbox: Parcel[] } = JSON.parse(text);
+    const saved: { config: Config; served: [Shard, string][]; outbox: OutgoingShard[] } =
+      JSON.parse(text);
     this.#config = saved.config;
     this.#served = new Map(saved.served.map(([shard, state]) => [shard, ShardState.parse(state)]));
     this.#outbox = saved.outbox;

@@ -3,9 +3,9 @@
  * is refused, is answered after a ReadIndex. All others go through the log.
  */
 import type { Replicated, RequestArgs, ShardServer, Surroundings } from '../../contract.ts';
-import { Chores } from './chores.ts';
 import { isPlausible, wallTime } from './clock.ts';
 import { type Command, GroupState } from './group.ts';
+import { LeaderTasks } from './leader-tasks.ts';
 import { type Context, call, inTime, type Reply, refuse } from './protocol.ts';
 import { Router } from './router.ts';
 
@@ -15,20 +15,20 @@ const TICK_MS = 50;
 export default class Server implements ShardServer {
   readonly #log: Replicated;
   readonly #state: GroupState;
-  readonly #chores: Chores;
+  readonly #tasks: LeaderTasks;
 
   constructor(node: Context, log: Replicated, { group, controllers }: Surroundings) {
     this.#log = log;
     this.#state = new GroupState(group);
-    this.#chores = new Chores(this.#state, new Router(node, controllers), {
+    this.#tasks = new LeaderTasks(this.#state, new Router(node, controllers), {
       isLeader: () => log.isLeader,
       sender: (message) => (replica) =>
         replica === node.id ? inTime(this.#handle(message)) : call(node, replica, 'peer', message),
-      propose: (chore) => inTime(this.#handle(chore)),
+      propose: (command) => inTime(this.#handle(command)),
     });
     node.serve('request', (args) => this.#onRequest(args));
     node.serve('peer', (message) => this.#handle(message));
-    setInterval(() => this.#chores.attend(), TICK_MS);
+    setInterval(() => this.#tasks.startDue(), TICK_MS);
   }
 
   async #onRequest(args: RequestArgs): Promise<Reply> {
@@ -46,7 +46,7 @@ export default class Server implements ShardServer {
       if (reply !== undefined) return reply;
     }
     const reply = (await this.#log.submit(command)) as Reply | null;
-    this.#chores.attend();
+    this.#tasks.startDue();
     return reply ?? refuse('not-leader');
   }
 

@@ -12,7 +12,7 @@ import type { RaftContract, RaftMessage } from './types.ts';
 /** Orders arrivals, fsyncs and crashes, which may share an instant. */
 type Sequence = number;
 
-class NodeHoldings {
+class ReceivedByNode {
   /** When each entry first arrived. */
   readonly entries = new Table<Term, LogIndex, Sequence>();
   readonly voteRequests = new Table<Term, NodeId, Sequence>();
@@ -24,8 +24,8 @@ class NodeHoldings {
   failedFsyncAtMs: number | undefined;
 }
 
-class Holdings {
-  readonly #nodes = new Map<NodeId, NodeHoldings>();
+class ReceivedState {
+  readonly #nodes = new Map<NodeId, ReceivedByNode>();
   readonly #proposals = new Map<Command, Sequence>();
   readonly #leaders = new Map<Term, NodeId>();
   #sequence: Sequence = 0;
@@ -34,13 +34,13 @@ class Holdings {
   /** Set by a scenario whose failed fsync is that of a file. No later fsync makes up for that. */
   areRetriesVoid = false;
 
-  #of(node: NodeId): NodeHoldings {
-    let holdings = this.#nodes.get(node);
-    if (holdings === undefined) {
-      holdings = new NodeHoldings();
-      this.#nodes.set(node, holdings);
+  #of(node: NodeId): ReceivedByNode {
+    let received = this.#nodes.get(node);
+    if (received === undefined) {
+      received = new ReceivedByNode();
+      this.#nodes.set(node, received);
     }
-    return holdings;
+    return received;
   }
 
   /** Call it before a node gets the command. */
@@ -80,23 +80,23 @@ class Holdings {
   }
 
   recordFsync(node: NodeId, phase: 'begin' | 'done'): void {
-    const holdings = this.#of(node);
-    if (phase === 'begin') holdings.pendingFsyncs.push(++this.#sequence);
-    else holdings.syncedUpTo = holdings.pendingFsyncs.shift() ?? holdings.syncedUpTo;
+    const received = this.#of(node);
+    if (phase === 'begin') received.pendingFsyncs.push(++this.#sequence);
+    else received.syncedUpTo = received.pendingFsyncs.shift() ?? received.syncedUpTo;
   }
 
   recordFailedFsync(node: NodeId, atMs: number): void {
-    const holdings = this.#of(node);
-    holdings.failedFsyncAtMs = atMs;
+    const received = this.#of(node);
+    received.failedFsyncAtMs = atMs;
     // One that stays pending is taken for the next that succeeds, which so covers nothing newer.
-    if (!this.areRetriesVoid) holdings.pendingFsyncs.shift();
+    if (!this.areRetriesVoid) received.pendingFsyncs.shift();
   }
 
   recordCrash(node: NodeId): void {
-    const holdings = this.#of(node);
-    holdings.pendingFsyncs = [];
-    holdings.failedFsyncAtMs = undefined;
-    holdings.syncedUpTo = this.#sequence;
+    const received = this.#of(node);
+    received.pendingFsyncs = [];
+    received.failedFsyncAtMs = undefined;
+    received.syncedUpTo = this.#sequence;
   }
 
   /** When an fsync of the node has failed since its last crash. */
@@ -133,20 +133,20 @@ class Holdings {
   }
 }
 
-const createHoldings = () => new Holdings();
+const createReceivedState = () => new ReceivedState();
 
-export const holdingsOf = (run: Pick<InvariantContext, 'state'>) =>
-  run.state('raft holdings', createHoldings);
+export const receivedStateOf = (run: Pick<InvariantContext, 'state'>) =>
+  run.state('raft received state', createReceivedState);
 
-/** Keeps the holdings up to date. It must come before the invariants that use them. */
-export const trackHoldings = (): Invariant<RaftContract> => ({
-  name: 'holdings',
-  onSend: (m, context) => holdingsOf(context).recordSend(m),
-  onDeliver: (m, context) => holdingsOf(context).recordArrival(m),
+/** Keeps the received state up to date. It must come before the invariants that use them. */
+export const trackReceivedState = (): Invariant<RaftContract> => ({
+  name: 'received state',
+  onSend: (m, context) => receivedStateOf(context).recordSend(m),
+  onDeliver: (m, context) => receivedStateOf(context).recordArrival(m),
   onState(node, state, context) {
-    if (state?.role === 'leader') holdingsOf(context).recordLeader(node, state.term);
+    if (state?.role === 'leader') receivedStateOf(context).recordLeader(node, state.term);
   },
-  onFsync: (node, phase, context) => holdingsOf(context).recordFsync(node, phase),
-  onFsyncFailed: (node, context) => holdingsOf(context).recordFailedFsync(node, context.nowMs),
-  onCrash: (node, context) => holdingsOf(context).recordCrash(node),
+  onFsync: (node, phase, context) => receivedStateOf(context).recordFsync(node, phase),
+  onFsyncFailed: (node, context) => receivedStateOf(context).recordFailedFsync(node, context.nowMs),
+  onCrash: (node, context) => receivedStateOf(context).recordCrash(node),
 });

@@ -1,5 +1,5 @@
 /**
- * Troubles of a minority of followers, one after another. The leader keeps its majority, so no
+ * Faults of a minority of followers, one after another. The leader keeps its majority, so no
  * election can hide a follower that it has given up on, or a window that it has never freed.
  */
 
@@ -11,19 +11,19 @@ import { raft } from './workload.ts';
 
 const LATE_MS = 700;
 
-export interface Trouble {
+export interface FollowerFault {
   /** What happens, after the names of the nodes. */
   readonly text: string;
   begin(cluster: RaftCluster, minority: readonly NodeId[]): void;
 }
 
-type Fate = 'drop' | number | { duplicateAfterMs: number };
+type Decision = 'drop' | number | { duplicateAfterMs: number };
 
-/** A trouble that decides the fate of messages from or to the minority. */
+/** A fault that filters the messages from or to the minority. */
 const ofMessages = (
   text: string,
-  fateOf: (m: RaftMessage, isInbound: boolean, cluster: RaftCluster) => Fate | undefined,
-): Trouble => ({
+  fateOf: (m: RaftMessage, isInbound: boolean, cluster: RaftCluster) => Decision | undefined,
+): FollowerFault => ({
   text,
   begin: (cluster, minority) =>
     cluster.filter((m) => {
@@ -36,7 +36,7 @@ const isSnapshot = (m: RaftMessage) => m.method === 'installSnapshot';
 const carriesLog = (m: RaftMessage) =>
   isSnapshot(m) || (m.method === 'appendEntries' && lastIndexOf(m.args) > 0);
 
-export const TROUBLES: readonly Trouble[] = [
+export const FOLLOWER_FAULTS: readonly FollowerFault[] = [
   {
     text: 'cut off',
     begin: (cluster, minority) => cluster.partition(minority, without(cluster.nodes, ...minority)),
@@ -80,23 +80,23 @@ export const minorityBeside = (cluster: RaftCluster, leader: NodeId) =>
   without(cluster.nodes, leader).slice(0, Math.floor((cluster.nodes.length - 1) / 2));
 
 /**
- * Goes through all troubles, while commands come. After each, the minority must catch up without a
- * further command. `afterCommand` runs between commands, and `afterTrouble` once it has caught up.
+ * Goes through all faults, while commands come. After each, the minority must catch up without a
+ * further command. `afterCommand` runs between commands, and `afterFault` once it has caught up.
  */
-export function troubleMinority(
+export function injectIntoMinority(
   cluster: RaftCluster,
   hooks: {
     readonly afterCommand?: (leader: NodeId) => void;
-    readonly afterTrouble?: (what: string) => void;
+    readonly afterFault?: (what: string) => void;
   } = {},
 ): void {
   const workload = raft(cluster);
   const { draw } = cluster;
-  for (const trouble of draw.shuffle(TROUBLES)) {
+  for (const fault of draw.shuffle(FOLLOWER_FAULTS)) {
     const minority = minorityBeside(cluster, workload.elect());
-    const what = `${sortNodes(minority)}: ${trouble.text}`;
+    const what = `${sortNodes(minority)}: ${fault.text}`;
     cluster.note(what);
-    trouble.begin(cluster, minority);
+    fault.begin(cluster, minority);
     const gapMs = draw.pick([5, 30, 70]);
     for (let commands = draw.pick([1, 5, 12]); commands > 0; commands--) {
       const leader = workload.leader();
@@ -109,6 +109,6 @@ export function troubleMinority(
     cluster.heal();
     for (const node of minority) cluster.resume(node);
     workload.expectCaughtUp();
-    hooks.afterTrouble?.(what);
+    hooks.afterFault?.(what);
   }
 }

@@ -1,11 +1,11 @@
 /**
  * What the leader of a group does on its own: it follows the configurations, hands shards over, and
- * coordinates transactions. Each chore is derived from the replicated state and takes one step, so a
+ * coordinates transactions. Each task is derived from the replicated state and takes one step, so a
  * new leader needs to know nothing of the old one.
  */
 import { sleep } from 'faultlab/node';
 import type { Shard, Timestamp } from '../../contract.ts';
-import type { Chore, GroupState, Parcel } from './group.ts';
+import type { GroupState, LeaderCommand, OutgoingShard } from './group.ts';
 import type { PeerMessage, Send } from './protocol.ts';
 import type { Router } from './router.ts';
 import type { Transaction } from './shard.ts';
@@ -15,14 +15,14 @@ const POLL_MS = 80;
 /** A part that is silent for this long causes an abort, which unlocks the others. */
 const VOTE_MS = 1500;
 
-/** What chores need of their replica. */
+/** What tasks need of their replica. */
 interface Leader {
   isLeader(): boolean;
   sender(message: PeerMessage): Send;
-  propose(chore: Chore): Promise<unknown>;
+  propose(command: LeaderCommand): Promise<unknown>;
 }
 
-export class Chores {
+export class LeaderTasks {
   readonly #state: GroupState;
   readonly #router: Router;
   readonly #leader: Leader;
@@ -34,13 +34,13 @@ export class Chores {
     this.#leader = leader;
   }
 
-  /** Begins every chore that is due and not running. */
-  attend(): void {
+  /** Begins every task that is due and not running. */
+  startDue(): void {
     if (!this.#leader.isLeader()) return;
     this.#router.learn(this.#state.config);
     if (this.#state.isComplete) this.#run('configure', () => this.#configure());
-    for (const parcel of this.#state.outbox) {
-      this.#run(`move ${parcel.num}/${parcel.shard}`, () => this.#handOver(parcel));
+    for (const outgoing of this.#state.outbox) {
+      this.#run(`move ${outgoing.num}/${outgoing.shard}`, () => this.#handOver(outgoing));
     }
     for (const [anchor, { transactions }] of this.#state.served) {
       for (const transaction of transactions) {
@@ -55,7 +55,7 @@ export class Chores {
     this.#running.add(name);
     void step().then(() => {
       this.#running.delete(name);
-      this.attend();
+      this.startDue();
     });
   }
 
@@ -66,7 +66,7 @@ export class Chores {
     else await sleep(POLL_MS);
   }
 
-  async #handOver({ num, shard, to, replicas, state }: Parcel): Promise<void> {
+  async #handOver({ num, shard, to, replicas, state }: OutgoingShard): Promise<void> {
     const reply = await this.#router.tryGroup(to, replicas, async (replica) => {
       const offered = await this.#leader.sender({ kind: 'offer', num, shard })(replica);
       if (!offered.ok || offered.result.done) return offered;
