@@ -5,8 +5,7 @@
 import { join, resolve } from 'node:path';
 import { ROOT } from '../os/paths.ts';
 import { WorkerProcess } from '../os/worker-process.ts';
-import type { BundleResult } from './bundle.ts';
-import type { LoadOptions } from './loaded-bundle.ts';
+import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 
 /** A crash may be the machine's fault, so a submission is blamed only if it happens again. */
 const ATTEMPTS = 2;

@@ -2,10 +2,22 @@
  * A bundled submission as plain data, the options that produce it, and the mapping from stack
  * traces back to the student's source files. `loader.ts` does the bundling.
  */
-import { SourceMap, type SourceMapPayload } from 'node:module';
+import type { BuildProblem } from '../results/report.ts';
+import { decodeMappings, type Mapping, mappingAt } from './source-map.ts';
 
 /** The name of the bundle in stack traces. */
 export const BUNDLE_NAME = 'submission.js';
+
+/** The function that a bundle for a browser calls at each step; see `step-counting.ts`. */
+export const STEP_FUNCTION = 'faultlab$step';
+
+/** A place at which a bundle for a browser counts a step. */
+export interface StepSite {
+  /** The position in the bundle, as a stack trace has it: `submission.js:12:3`. */
+  readonly frame: string;
+  /** Otherwise it is a function. */
+  readonly isLoop: boolean;
+}
 
 /** A submission, ready to be evaluated in any number of realms. Plain data. */
 export interface LoadedBundle {
@@ -13,6 +25,8 @@ export interface LoadedBundle {
   readonly code: string;
   /** The bundle rewritten to use shared code, if that is possible; see `bundler/shared-code.ts`. */
   readonly sharedCode?: string | undefined;
+  /** Only a bundle for a browser has these. Each step passes its index among them. */
+  readonly stepSites?: readonly StepSite[];
   readonly map: string;
   /** SHA-256 of the code, 16 hex digits. */
   readonly hash: string;
@@ -23,6 +37,10 @@ export interface LoadedBundle {
   /** The files of a TLA+ specification, by name. Such a submission has no code. */
   readonly texts?: Readonly<Record<string, string>>;
 }
+
+export type BundleResult =
+  | { readonly loaded: LoadedBundle }
+  | { readonly problems: readonly BuildProblem[] };
 
 export interface LoadOptions {
   readonly folder: string;
@@ -41,6 +59,8 @@ export interface LoadOptions {
     readonly find: string;
     readonly replace: string;
   }[];
+  /** Where the code will run. A browser needs it rewritten for `realm/scope/`. @default 'node' */
+  readonly target?: 'node' | 'browser' | undefined;
   /** Bundles in a child process, for untrusted code. Starting that process is a one-time cost. */
   readonly isUntrusted?: boolean;
 }
@@ -73,32 +93,38 @@ export function applyEdit(
  * Returns a function that maps a stack trace from a realm to its innermost source location:
  * `raft.ts:41:7`.
  */
-export function makeLocator(loaded: LoadedBundle): (stack: string) => string | undefined {
+export function makeLocator(
+  loaded: Pick<LoadedBundle, 'map'>,
+): (stack: string) => string | undefined {
   const frames = framesOf(loaded);
   return (stack) => frames(stack)[0];
 }
 
 /** Returns a function that maps a stack trace to all its source locations, innermost first. */
-export function framesOf(loaded: LoadedBundle): (stack: string) => string[] {
-  let map: SourceMap | undefined;
+export function framesOf(loaded: Pick<LoadedBundle, 'map'>): (stack: string) => string[] {
+  let map: { readonly sources: string[]; readonly mappings: Mapping[] } | undefined;
   return (stack) => {
     const locations: string[] = [];
     const pattern = new RegExp(`${BUNDLE_NAME.replace('.', '\\.')}:(\\d+):(\\d+)`, 'g');
     for (const [, line, column] of stack.matchAll(pattern)) {
-      map ??= new SourceMap(JSON.parse(loaded.map) as SourceMapPayload);
-      const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
-      if ('originalSource' in entry && entry.originalSource) {
-        locations.push(
-          `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`,
-        );
-      }
+      map ??= parseSourceMap(loaded.map);
+      const found = mappingAt(map.mappings, { line: Number(line) - 1, column: Number(column) - 1 });
+      if (found === undefined) continue;
+      locations.push(
+        `${map.sources[found.source]}:${found.sourceLine + 1}:${found.sourceColumn + 1}`,
+      );
     }
     return locations;
   };
 }
 
+function parseSourceMap(json: string) {
+  const { sources, mappings } = JSON.parse(json) as { sources: string[]; mappings: string };
+  return { sources, mappings: decodeMappings(mappings) };
+}
+
 /** Returns a function that gives the source line at a location, or '' if there is none. */
-export function sourceLines(loaded: LoadedBundle): (location: string) => string {
+export function sourceLines(loaded: Pick<LoadedBundle, 'map'>): (location: string) => string {
   let sources: Map<string, string[]> | undefined;
   return (location) => {
     if (sources === undefined) {

@@ -2,8 +2,7 @@
  * The entry points of the bundler. They import it lazily, because esbuild is slow to load and
  * simulation workers, which import this module too, never bundle anything.
  */
-import type { BundleResult } from './bundle.ts';
-import type { LoadOptions } from './loaded-bundle.ts';
+import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 
 /** Bundles a submission. Its errors are returned as problems, never thrown. */
 export async function load(options: LoadOptions): Promise<BundleResult> {

@@ -5,14 +5,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { stop } from 'esbuild';
-import {
-  type BundleResult,
-  bundle,
-  bundleBoot,
-  CompilerLimitError,
-  compileFileAlone,
-} from './bundle.ts';
-import type { LoadOptions } from './loaded-bundle.ts';
+import { bundle, bundleBoot, CompilerLimitError, compileFileAlone } from './bundle.ts';
+import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 
 /** An ordinary submission needs 10 ms and 30 MB. */
 const RSS_BYTES_MAX = 400 * 1024 * 1024;

@@ -7,6 +7,7 @@
 import type { History } from '../checkers/history.ts';
 import type { Model } from '../checkers/models.ts';
 import type { NodeId } from '../node.ts';
+import { fromBinary } from '../realm/binary-string.ts';
 import type { NodeRealm } from '../realm/realm.ts';
 import type { Chart, Failure, Finding, Step } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
@@ -239,7 +240,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
 
   readFile(node: NodeId, file: string): string | undefined {
     const bytes = this.#process(node).disk.read(file);
-    return bytes && Buffer.from(bytes, 'latin1').toString('utf8');
+    return bytes && fromBinary(bytes);
   }
 
   faultCount(fault: string): number {

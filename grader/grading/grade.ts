@@ -10,18 +10,16 @@ import { isOnServers, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { decodeText } from '../os/files.ts';
 import { customLabDefinition } from '../os/paths.ts';
-import { ANSWERS_FILE, explanationOf } from '../questions/answers.ts';
-import { hasQuestions } from '../questions/sheet.ts';
-import { WRITE_UP_FILE } from '../questions/write-up.ts';
-import type { Explanation, Report } from '../results/report.ts';
+import type { Report } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
 import { bootScript } from '../runners/simulation/open.ts';
 import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
 import { WorkerPool } from '../runners/simulation/pool.ts';
+import { processHost } from '../runners/simulation/worker-process.ts';
 import { loadSubmission } from '../submission/load.ts';
-import { problemReport, reportOf } from './assemble.ts';
+import { problemReport } from './assemble.ts';
+import { gradeLoaded } from './grade-loaded.ts';
 import type { GradeOptions } from './options.ts';
-import { gradeParts } from './parts.ts';
 
 /**
  * Grades a submission. Never rejects for what a submission does; a submission that does not build
@@ -35,20 +33,8 @@ export async function grade(options: GradeOptions): Promise<Report> {
   if ('problems' in submission) return problemReport(lab, submission.problems);
   const { loaded } = submission;
   const runner = await openRunner(lab, loaded, options);
-  const aborted = new Promise<never>((_, reject) => {
-    options.signal?.addEventListener('abort', () => reject(options.signal?.reason), { once: true });
-  });
-  aborted.catch(() => {});
-  try {
-    const problems = await Promise.race([runner.problems?.() ?? [], aborted]);
-    if (problems.length > 0) return problemReport(lab, problems);
-    const explain = explainFor(lab, runner, options);
-    const parts = await Promise.race([gradeParts(lab, runner, options, explain), aborted]);
-    const explanation = await Promise.race([explain, aborted]);
-    return reportOf(lab, loaded.hash, [], parts, explanation);
-  } finally {
-    await runner.close();
-  }
+  const readFile = (name: string) => readSmallFile(join(options.submission, name));
+  return gradeLoaded(lab, { runner, hash: loaded.hash, readFile }, options);
 }
 
 /** Opens the runner for this kind of lab. The caller must close it. */
@@ -70,27 +56,8 @@ export async function openRunner(
   const limit = runTimeoutMs ? { runTimeoutMs } : {};
   const definition = customLabDefinition(lab.slug);
   const customLab = definition === undefined ? {} : { definition };
-  return new WorkerPool(
-    { type: 'open', lab: lab.slug, loaded, bootCode, ownScenarios, ...limit, ...customLab },
-    { ...(jobs ? { jobs } : {}), ...(isolation ? { isolation } : {}) },
-  );
-}
-
-/** Grades the answers and the write-up, if the submission has any or points depend on them. */
-async function explainFor(
-  lab: Lab,
-  runner: Runner,
-  { submission, only }: GradeOptions,
-): Promise<Explanation | undefined> {
-  if (only !== undefined || runner.explain === undefined) return undefined;
-  if (!hasQuestions(lab)) return undefined;
-  const text = readSmallFile(join(submission, ANSWERS_FILE));
-  const writeUp = readSmallFile(join(submission, WRITE_UP_FILE));
-  const hasExplainPoints = lab.parts.some((part) => part.explain !== undefined);
-  if (text === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
-  const sheet = await runner.explain(writeUp);
-  if (sheet !== undefined) return explanationOf(lab, sheet, text);
-  return { runs: [], questions: [], problem: 'the questions could not be made: a run never ended' };
+  const open = { lab: lab.slug, loaded, bootCode, ownScenarios, ...limit, ...customLab };
+  return new WorkerPool(processHost({ type: 'open', ...open }, { jobs, isolation }));
 }
 
 const TEXT_BYTES_MAX = 1024 * 1024;

@@ -14,7 +14,7 @@ export type SeedChoice =
   | { readonly count: number }
   | { readonly list: readonly number[] };
 
-export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted'> {
+export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' | 'target'> {
   /** Slug of a lab of the syllabus. */
   readonly lab: string;
   /** Folder of the submission. */
@@ -39,6 +39,12 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted'>
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: GradingProgress) => void;
 }
+
+/** The options that still matter once the submission is loaded in a runner. */
+export type RunnerGradeOptions = Pick<
+  GradeOptions,
+  'seeds' | 'only' | 'evenIfBlocked' | 'shrinkBudget' | 'signal' | 'onProgress'
+>;
 
 export type GradingProgress =
   | { readonly type: 'planned'; readonly scenarios: number; readonly seeds: number }

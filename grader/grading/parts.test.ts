@@ -30,8 +30,6 @@ function startGrading() {
     lab,
     runner,
     {
-      lab: lab.slug,
-      submission: '',
       seeds: { list: [1] },
       onProgress: (step) => step.type === 'scenario' && reported.push(step.result.id),
     },

@@ -7,13 +7,13 @@ import type { AnyScenario } from '../lab/scenario.ts';
 import type { Explanation, PartResult } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
 import { blockedPart, partOf, withExplanation } from './assemble.ts';
-import type { GradeOptions } from './options.ts';
+import type { RunnerGradeOptions } from './options.ts';
 import { gradeScenario, seedsOf } from './scenario.ts';
 
 export async function gradeParts(
   lab: Lab,
   runner: Runner,
-  options: GradeOptions,
+  options: RunnerGradeOptions,
   explain: Promise<Explanation | undefined>,
 ): Promise<PartResult[]> {
   const seedsFor = (s: AnyScenario) => seedsOf(lab, s, options.seeds);

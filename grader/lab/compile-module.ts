@@ -89,6 +89,6 @@ export async function importCompiled(compiled: CompiledModule, file: string): Pr
 /** The line of the source at which a compiled module threw. */
 export function locateError(error: unknown, { file, map }: { file: string; map: string }) {
   const stack = String((error as Error | undefined)?.stack);
-  const locate = makeLocator({ code: '', hash: '', map });
+  const locate = makeLocator({ map });
   return locate(stack.replaceAll(pathToFileURL(file).href, BUNDLE_NAME));
 }

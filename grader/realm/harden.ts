@@ -37,10 +37,13 @@ export function hardenGlobals(
   // This method would give access to `Temporal`.
   Reflect.deleteProperty(Date.prototype, 'toTemporalInstant');
   fixDefaultLocale();
-  refuseLastMatch();
-  Error.stackTraceLimit = 30;
-  (Error as { prepareStackTrace?: unknown }).prepareStackTrace = formatStack;
-  allowOverrides();
+  // The realms of a Web Worker share these built-ins, so the first one hardens them for all.
+  if (!Object.isFrozen(Error)) {
+    refuseLastMatch();
+    Error.stackTraceLimit = 30;
+    (Error as { prepareStackTrace?: unknown }).prepareStackTrace = formatStack;
+    allowOverrides();
+  }
   freezeAll([globalThis, ...hiddenIntrinsics(), Timeout, ...api]);
 }
 

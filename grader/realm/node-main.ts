@@ -8,7 +8,8 @@
 
 import { FrameChannel } from './frame-channel.ts';
 import type { HostFunctions } from './protocol.ts';
-import { type HostedNode, Realm, RealmSource } from './realm.ts';
+import { type HostedNode, Realm } from './realm.ts';
+import { RealmSource } from './vm-context.ts';
 
 type Clocks = readonly [wallMs: number, monotonicMs: number];
 type Call = readonly [name: string, args: readonly unknown[], clocks: Clocks, slot: number];
@@ -37,7 +38,7 @@ function callSimulation(name: string, args: readonly unknown[]): string {
 }
 
 const [bootCode, code] = channel.receive() as [string, string];
-const realm = new Realm(new RealmSource({ bootCode, code }), 'node');
+const realm = new Realm(new RealmSource({ bootCode, code }).createContext('node'));
 const copyOrNotPlainMarker = (value: unknown) => {
   const copied = realm.api.copy(value);
   // Any function serves as the marker, because the channel encodes it as "not plain data".

@@ -1,10 +1,16 @@
-/** The process of a remote node has ended or was killed. The run ends with it. */
+/**
+ * The process of a remote node has ended or was killed, or a realm has cut off an event that did not
+ * return. The run ends with it.
+ */
 export class NodeProcessError extends Error {
   override readonly name = 'NodeGone';
   readonly reason: 'hangs' | 'memory' | 'ended';
+  /** Where a node that hangs was, in the form of a stack trace; '' if that is not known. */
+  readonly frames: string;
 
-  constructor(reason: NodeProcessError['reason'], message: string) {
+  constructor(reason: NodeProcessError['reason'], message: string, frames = '') {
     super(message);
     this.reason = reason;
+    this.frames = frames;
   }
 }

@@ -1,41 +1,23 @@
 /**
- * The host's side of a realm. A realm is a V8 context that is reused for many incarnations and
- * seeds, which keeps its compiled code warm: 3 µs per event, against 7 µs with a new context per
- * boot.
+ * The host's side of a realm. A realm is a V8 context (`vm-context.ts`), or in a browser a scope
+ * (`scope/`). It is reused for many incarnations and seeds, which keeps its compiled code warm: 3 µs
+ * per event, against 7 µs with a new context per boot.
  *
  * Each incarnation calls the submission's factory again and so gets fresh module state. Everything
  * else in the realm is frozen, so hundreds of nodes can share it without reaching each other.
  */
-import vm from 'node:vm';
-import { BUNDLE_NAME } from '../bundler/loaded-bundle.ts';
 import type { install } from './boot.ts';
-import { drainOf } from './drain.ts';
+import type { BundleFactory, SharedCodeFactory } from './modules.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 
-/** The scripts that a realm evaluates. */
-export interface RealmCode {
-  readonly bootCode: string;
-  /** The bundle of the submission. */
-  readonly code: string;
-  /** The bundle rewritten to use shared code; see `bundler/shared-code.ts`. */
-  readonly sharedCode?: string | undefined;
-  /** The source map as a URL, for a debugger. */
-  readonly mapUrl?: string | undefined;
-}
-
-/** The scripts of one submission, compiled once for all its realms. */
-export class RealmSource {
-  readonly boot: vm.Script;
-  readonly submission: vm.Script;
-  readonly sharedCode: vm.Script | undefined;
-
-  constructor({ bootCode, code, sharedCode, mapUrl }: RealmCode) {
-    this.boot = new vm.Script(bootCode, { filename: 'faultlab-boot.js' });
-    const comment = mapUrl === undefined ? '' : `\n//# sourceMappingURL=${mapUrl}`;
-    this.submission = new vm.Script(code + comment, { filename: BUNDLE_NAME });
-    if (sharedCode !== undefined)
-      this.sharedCode = new vm.Script(sharedCode, { filename: BUNDLE_NAME });
-  }
+/** A global environment in which the scripts of a realm have been evaluated. */
+export interface RealmContext {
+  /** The value of the boot script. */
+  readonly install: typeof install;
+  readonly factory: BundleFactory;
+  readonly sharedFactory?: SharedCodeFactory | undefined;
+  /** Runs the microtasks of the context until there are none. */
+  readonly drain: () => void;
 }
 
 /** One node of one run, as its realm sees it. */
@@ -62,21 +44,9 @@ export class Realm implements NodeRealm {
   readonly drain: () => void;
   #currentNode: HostedNode | undefined;
 
-  constructor(source: RealmSource, name: string) {
-    // A "vanilla" global: no interceptors, so globals are as fast as anywhere, and can be frozen.
-    const context = vm.createContext(vm.constants.DONT_CONTEXTIFY as unknown as vm.Context, {
-      name,
-      microtaskMode: 'afterEvaluate',
-      codeGeneration: { strings: false, wasm: false },
-    });
-    this.drain = drainOf(context);
-    const installRealm = source.boot.runInContext(context) as typeof install;
-    const factory = source.submission.runInContext(context);
-    this.api = installRealm(
-      this.#createForwardingHost(),
-      factory,
-      source.sharedCode?.runInContext(context),
-    );
+  constructor({ install, factory, sharedFactory, drain }: RealmContext) {
+    this.drain = drain;
+    this.api = install(this.#createForwardingHost(), factory, sharedFactory);
   }
 
   attach(node: HostedNode): HostedNode | undefined {

@@ -11,6 +11,7 @@ import { loadBoot } from '../bundler/loader.ts';
 import { asSimulated, type SimulatedLab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { BOOT_FILE, NODE_MAIN_FILE, ROOT } from '../os/paths.ts';
+import { NODE_ENGINE } from '../runners/simulation/node-engine.ts';
 import { SimulationSession } from '../runners/simulation/session.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { BREAKS, ESCAPED } from '../testdata/hostile/cases.ts';
@@ -37,6 +38,7 @@ function open(
 ) {
   const createRemoteRealms = (code: string) => new RemoteRealms({ bootCode, code }, CALL_MS);
   const session = new SimulationSession({
+    engine: NODE_ENGINE,
     lab,
     loaded,
     bootCode,
@@ -84,7 +86,13 @@ async function run(body: string, preamble = '', main = readFileSync(NODE_MAIN_FI
   const program = `${preamble}\n${main}`;
   const createRemoteRealms = (code: string) =>
     new RemoteRealms({ bootCode, code, program }, CALL_MS);
-  const session = new SimulationSession({ lab: emptyLab(), loaded, bootCode, createRemoteRealms });
+  const session = new SimulationSession({
+    engine: NODE_ENGINE,
+    lab: emptyLab(),
+    loaded,
+    bootCode,
+    createRemoteRealms,
+  });
   sessions.push(session);
   const emitted: unknown[] = [];
   const scenario = scenarioOf({

@@ -2,7 +2,6 @@
  * Sanitizes untrusted text before it reaches a terminal, a CI log, XML or a spreadsheet. Ordinary
  * text is unchanged. Escaping that is specific to one format is left to that format's writer.
  */
-import { stripVTControlCharacters } from 'node:util';
 import type { BuildProblem } from './report.ts';
 
 /** The longest text for one test in a result file. No platform truncates below this length. */
@@ -13,6 +12,10 @@ const SOURCE_CHARS_MAX = 160;
 
 /** A fast check: nearly all text matches none of the patterns below. */
 const NEEDS_CLEANING = /[^\t\n -~]|##|::/;
+/** The escape sequences of ECMA-48: an operating system command, a control sequence, any other. */
+const TERMINAL_ESCAPE =
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: finding them is the purpose.
+  /\x1b\][^\x07\x1b\x9c\n]*(?:\x07|\x1b\\|\x9c)|(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|\x1b[ -/]*[0-~]/g;
 /** Control characters except tab and line feed, bidirectional controls, and noncharacters. */
 const INVISIBLE = /(?![\t\n])\p{Cc}|\p{Bidi_Control}|\p{Noncharacter_Code_Point}/gu;
 /** Lone surrogates break JSON and XML parsers. */
@@ -31,7 +34,9 @@ export function sanitize(text: string, charsMax = TEXT_CHARS_MAX): string {
 }
 
 const stripUnsafe = (text: string) =>
-  stripVTControlCharacters(text.replaceAll('\r\n', '\n'))
+  text
+    .replaceAll('\r\n', '\n')
+    .replace(TERMINAL_ESCAPE, '')
     .replace(INVISIBLE, '')
     .replace(LONE_SURROGATE, '\ufffd')
     .replace(CI_COMMAND, (sign) => ` ${sign}`);

@@ -4,13 +4,14 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LoadedBundle, LoadOptions, UsedFolder } from '../bundler/loaded-bundle.ts';
+import type { BundleResult, LoadOptions, UsedFolder } from '../bundler/loaded-bundle.ts';
 import { load } from '../bundler/loader.ts';
 import { isOnServers, isSimulated, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { givenFile, solutionFolder } from '../os/paths.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine, sanitizeProblem } from '../results/sanitize.ts';
+import { loadSimulated } from './simulated.ts';
 import { readSpecification } from './specification.ts';
 
 export interface SubmissionLoadOptions {
@@ -24,14 +25,15 @@ export interface SubmissionLoadOptions {
   }[];
   /** Whether the code is untrusted, and must be bundled in isolation. See {@link LoadOptions}. */
   readonly isUntrusted?: boolean;
+  readonly target?: LoadOptions['target'];
 }
 
 /** Bundles a submission as `grade` does. */
 export async function loadSubmission(
   lab: Lab,
   folder: string,
-  { edits = [], uses = {}, isUntrusted = false }: SubmissionLoadOptions = {},
-): Promise<{ loaded: LoadedBundle } | { problems: readonly BuildProblem[] }> {
+  { edits = [], uses = {}, isUntrusted = false, target }: SubmissionLoadOptions = {},
+): Promise<BundleResult> {
   const used: Record<string, UsedFolder> = {};
   const missingLabs: Lab[] = [];
   for (const slug of lab.uses ?? []) {
@@ -46,15 +48,12 @@ export async function loadSubmission(
     const references = (lab.uses ?? []).filter((slug) => substituted.has(slug));
     return { problems: missingLabs.map((other) => missingLabProblem(lab, other, references)) };
   }
+  const options = { folder, uses: used, edits, isUntrusted, target };
+  if (isSimulated(lab))
+    return loadSimulated(lab, { ...options, load, givenFile: (name) => givenFile(lab.slug, name) });
   const given = givenFiles(lab);
   if (isSpecification(lab)) return { loaded: readSpecification(folder, given, edits) };
-  const shipped = isSimulated(lab) ? (lab.shipped ?? []) : [];
-  // An outage is judged by what its given files report, so these are sealed against changes.
-  const sealed = (isSimulated(lab) && lab.sealed) || (shipped.length > 0 ? lab.given : []);
-  const entryOptions = isSimulated(lab)
-    ? { entry: lab.program ?? lab.entry, sealed }
-    : { entry: lab.entry, api: `faultlab/${lab.on}` };
-  const submission = await load({ folder, ...entryOptions, given, uses: used, edits, isUntrusted });
+  const submission = await load({ ...options, entry: lab.entry, api: `faultlab/${lab.on}`, given });
   if (isOnServers(lab) && lab.store !== undefined && !('problems' in submission)) {
     const folders = Object.fromEntries(Object.entries(used).map(([slug, at]) => [slug, at.folder]));
     const at = folders[lab.store] as string;
@@ -70,18 +69,7 @@ export async function loadSubmission(
     }
     return { loaded: { ...submission.loaded, store: store.loaded } };
   }
-  if (shipped.length === 0 || 'problems' in submission) return submission;
-  const asShipped = await load({
-    folder,
-    ...entryOptions,
-    sealed: [...sealed, ...shipped],
-    given: { ...given, ...givenFiles({ slug: lab.slug, given: shipped }) },
-    uses: used,
-    edits: edits.filter(({ file }) => !shipped.includes(file)),
-    isUntrusted,
-  });
-  if ('problems' in asShipped) return asShipped;
-  return { loaded: { ...submission.loaded, shipped: asShipped.loaded } };
+  return submission;
 }
 
 function givenFiles({ slug, given }: Pick<Lab, 'slug' | 'given'>): Record<string, string> {

@@ -11,9 +11,10 @@ import {
   type SubmissionLoadOptions,
   SubmissionProblems,
 } from '../../submission/load.ts';
+import { NODE_ENGINE } from './node-engine.ts';
 import { SimulationSession, type SimulationSessionOptions } from './session.ts';
 
-type OpenOptions = Omit<SimulationSessionOptions, 'lab' | 'loaded' | 'bootCode'>;
+type OpenOptions = Omit<SimulationSessionOptions, 'lab' | 'loaded' | 'bootCode' | 'engine'>;
 
 let bootCode: Promise<string> | undefined;
 
@@ -29,7 +30,8 @@ export async function openLoaded(
   loaded: LoadedBundle,
   options: OpenOptions = {},
 ): Promise<SimulationSession> {
-  return new SimulationSession({ ...options, lab, loaded, bootCode: await bootScript() });
+  const bootCode = await bootScript();
+  return new SimulationSession({ ...options, lab, loaded, bootCode, engine: NODE_ENGINE });
 }
 
 /** Opens the submission in a folder. @throws {SubmissionProblems} when it does not build */

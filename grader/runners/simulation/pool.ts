@@ -1,17 +1,45 @@
 /**
- * A pool of worker processes. Each loads the whole submission, and a job goes to any idle worker.
+ * A pool of workers. Each loads the whole submission, and a job goes to any idle worker.
  * If a worker dies or hits a limit, only the seed that it was running is affected, and
  * `second-opinion.ts` decides whether a new worker tries it again.
  */
-import { availableParallelism } from 'node:os';
-import type { Isolation } from '../../os/isolation.ts';
 import type { QuestionSheet } from '../../questions/sheet.ts';
-import { isCutOff, type SeedResult, type ShrinkResult } from '../../results/report.ts';
+import {
+  type Finding,
+  isCutOff,
+  type SeedResult,
+  type ShrinkResult,
+} from '../../results/report.ts';
 import type { Runner } from '../runner.ts';
+import type { ExplainJob, RunJob, ShrinkJob, WorkerAnswer, WorkerJob } from './jobs.ts';
 import { ENDLESS_LOOP } from './runaways.ts';
 import { SecondOpinions, type SeedOutcome } from './second-opinion.ts';
-import type { ExplainJob, OpenJob, RunJob, ShrinkJob, WorkerAnswer } from './worker.ts';
-import { type Death, WorkerProcess } from './worker-process.ts';
+
+/** Where the workers of a pool run: in processes (`worker-process.ts`), or in a browser. */
+export interface WorkerHost {
+  readonly workersMax: number;
+  /** What a user can do if no worker starts. */
+  readonly advice: string;
+  /** Starts a worker that loads the submission, and then answers that it is ready. */
+  start(listeners: WorkerListeners): WorkerHandle;
+}
+
+export interface WorkerListeners {
+  readonly onAnswer: (answer: WorkerAnswer) => void;
+  readonly onDeath: (death: Death) => void;
+}
+
+export interface WorkerHandle {
+  send(job: WorkerJob): void;
+  /** Kills the worker if it is over a limit. It is called at each poll while the worker is busy. */
+  checkLimits?(): void;
+  kill(): void;
+}
+
+/** Why a worker has ended: at a limit, or for a reason that says nothing about the submission. */
+export type Death =
+  | { readonly limit: Omit<Finding, 'atMs'> }
+  | { readonly limit?: undefined; readonly cause: string };
 
 const POLL_INTERVAL_MS = 100;
 /** The waiting jobs are given up once more workers than this have died before they were ready. */
@@ -26,7 +54,7 @@ type TaskResult =
 
 interface Task {
   /** The seeds of a job that runs them are those that have no result yet. */
-  job: RunJob | ShrinkJob | ExplainJob;
+  job: WorkerJob;
   readonly results: SeedResult[];
   /** What became of the current seed in other workers. */
   earlier: readonly SeedOutcome[];
@@ -35,16 +63,14 @@ interface Task {
 }
 
 interface Worker {
-  readonly process: WorkerProcess;
+  readonly handle: WorkerHandle;
   /** A worker that was started for a task holds it before it is ready. */
   task: Task | undefined;
   isReady: boolean;
 }
 
 export class WorkerPool implements Runner {
-  readonly #openJob: OpenJob;
-  readonly #size: number;
-  readonly #isolation: Isolation;
+  readonly #host: WorkerHost;
   readonly #workers = new Set<Worker>();
   readonly #waiting: Task[] = [];
   readonly #opinions = new SecondOpinions();
@@ -55,18 +81,9 @@ export class WorkerPool implements Runner {
   #nextJob = 1;
   #startFailures = 0;
 
-  constructor(
-    open: OpenJob,
-    {
-      jobs = availableParallelism(),
-      isolation = 'home',
-    }: { jobs?: number; isolation?: Isolation } = {},
-  ) {
-    this.#openJob = open;
-    this.#isolation = isolation;
-    this.#size = Math.max(1, jobs);
+  constructor(host: WorkerHost) {
+    this.#host = host;
     this.#timer = setInterval(() => this.#checkLimits(), POLL_INTERVAL_MS);
-    process.on('exit', this.#killAll);
   }
 
   runSeeds(
@@ -109,15 +126,9 @@ export class WorkerPool implements Runner {
   close(): void {
     this.#closed = true;
     clearInterval(this.#timer);
-    process.off('exit', this.#killAll);
-    this.#killAll();
+    for (const { handle } of this.#workers) handle.kill();
     this.#workers.clear();
   }
-
-  /** Also runs on exit, because Ctrl-C does not reach other process groups. */
-  readonly #killAll = (): void => {
-    for (const worker of this.#workers) worker.process.kill();
-  };
 
   #enqueue(job: Task['job'], onSeed: Task['onSeed']): Promise<TaskResult> {
     return new Promise((resolve) => {
@@ -141,23 +152,25 @@ export class WorkerPool implements Runner {
       this.#sendTask(worker);
     }
     const starting = [...this.#workers].filter((w) => !w.isReady && w.task === undefined).length;
-    let workersToStart = Math.min(this.#waiting.length - starting, this.#size - this.#workers.size);
+    let workersToStart = Math.min(
+      this.#waiting.length - starting,
+      this.#host.workersMax - this.#workers.size,
+    );
     while (workersToStart-- > 0) this.#start();
   }
 
-  #sendTask({ process, task }: Worker): void {
+  #sendTask({ handle, task }: Worker): void {
     if (task === undefined) return;
     const isPatient = task.earlier.length > 0 || this.#opinions.needsPatience;
-    process.send({ ...task.job, isPatient });
+    handle.send({ ...task.job, isPatient });
   }
 
   #start(task?: Task): void {
-    const process = new WorkerProcess(this.#openJob, {
-      isolation: this.#isolation,
+    const handle = this.#host.start({
       onAnswer: (answer) => this.#onAnswer(worker, answer),
       onDeath: (death) => this.#onDeath(worker, death),
     });
-    const worker: Worker = { process, task, isReady: false };
+    const worker: Worker = { handle, task, isReady: false };
     this.#workers.add(worker);
   }
 
@@ -195,7 +208,7 @@ export class WorkerPool implements Runner {
   /** Hands the task of a worker to a new one. */
   #replace(worker: Worker): void {
     this.#workers.delete(worker);
-    worker.process.kill();
+    worker.handle.kill();
     this.#start(worker.task);
   }
 
@@ -225,7 +238,7 @@ export class WorkerPool implements Runner {
     if (task !== undefined) this.#waiting.unshift(task);
     if (++this.#startFailures <= START_FAILURES_MAX) return;
     const cause = death.limit ? death.limit.evidence : death.cause;
-    const undecided = `no worker process could be started (${cause}); try: lab doctor`;
+    const undecided = `no worker process could be started (${cause}); ${this.#host.advice}`;
     for (const { job, results, onSeed, resolve } of this.#waiting.splice(0)) {
       if (job.type !== 'run') {
         resolve({ type: 'nothing' });
@@ -243,8 +256,8 @@ export class WorkerPool implements Runner {
   }
 
   #checkLimits(): void {
-    for (const { process, isReady, task } of this.#workers)
-      if (!isReady || task !== undefined) process.checkLimits();
+    for (const { handle, isReady, task } of this.#workers)
+      if (!isReady || task !== undefined) handle.checkLimits?.();
   }
 }
 

@@ -23,6 +23,7 @@ import { SeededRandom } from '../../sim/prng.ts';
 import { EVENTS_MAX, EventStorm } from '../../sim/simulation.ts';
 import { explainFinding } from '../../trace/diagnosis.ts';
 import { type TraceRecord, withTrace } from '../../trace/trace.ts';
+import type { Interrupter } from './engine.ts';
 import {
   describeEndlessLoop,
   ENDLESS_LOOP,
@@ -48,6 +49,8 @@ export interface RunOptions {
   /** Lowers the lab's limit on the number of events. */
   readonly eventsMax?: number;
   readonly timeLimit: TimeLimit;
+  /** Without it, the time limit applies only between events. */
+  readonly interrupter?: Interrupter | undefined;
 }
 
 export interface SimulationRun {
@@ -97,7 +100,7 @@ export function runScenario(options: RunOptions): SimulationRun {
   const counts = change.nodes ?? nodeCountsOf(scenario, seed);
   const names = nodeIdsFor(lab, counts, seed);
   const { limitMs, isToBlame } = options.timeLimit;
-  const timer = new RunTimer(limitMs);
+  const timer = new RunTimer(limitMs, options.interrupter);
   const cluster = new SimCluster({
     seed,
     onHeartbeat: timer.onHeartbeat,
@@ -146,7 +149,10 @@ export function runScenario(options: RunOptions): SimulationRun {
         undecided = describeStarvation(interruption.runCpuMs, limitMs);
       mustDiscardRealms = true;
     } else if (error instanceof NodeProcessError) {
-      finding = cluster.pendingFinding ?? nodeProcessFinding(error, cluster);
+      const location = options.locate(error.frames);
+      finding = cluster.pendingFinding;
+      if (finding === undefined && location) endlessLoop = { ...endlessLoopOf(cluster), location };
+      finding ??= nodeProcessFinding(error, cluster, location);
       mustDiscardRealms = true;
     } else {
       const where =

@@ -40,10 +40,16 @@ export function stormFinding(error: EventStorm, cluster: SimCluster): Finding {
   };
 }
 
-export function nodeProcessFinding(error: NodeProcessError, cluster: SimCluster): Finding {
+export function nodeProcessFinding(
+  error: NodeProcessError,
+  cluster: SimCluster,
+  location: string | undefined,
+): Finding {
   const atMs = cluster.nowMs;
-  if (error.reason === 'hangs')
-    return { ...ENDLESS_LOOP, evidence: describeEndlessLoop(endlessLoopOf(cluster)), atMs };
+  if (error.reason === 'hangs') {
+    const evidence = describeEndlessLoop({ ...endlessLoopOf(cluster), location });
+    return { ...ENDLESS_LOOP, evidence, atMs };
+  }
   const evidence = `${cluster.running ?? 'a node'}: ${error.message}`;
   return { ...(error.reason === 'memory' ? OUT_OF_MEMORY : PROCESS_ENDED), evidence, atMs };
 }
@@ -55,7 +61,7 @@ export interface EndlessLoop {
   /** A summary of the messages sent so far. */
   readonly traffic: string;
   /** The source location at which the loop was seen. */
-  readonly location?: string;
+  readonly location?: string | undefined;
 }
 
 export const endlessLoopOf = (cluster: SimCluster): EndlessLoop => ({

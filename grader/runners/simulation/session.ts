@@ -4,8 +4,6 @@
  * and runs the variations of a seed.
  */
 
-import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import {
   framesOf,
   type LoadedBundle,
@@ -16,16 +14,11 @@ import type { SimulatedLab } from '../../lab/lab.ts';
 import type { WhatIfChange } from '../../lab/question.ts';
 import { nodeCountsOf, type Scenario } from '../../lab/scenario.ts';
 import type { RunSource } from '../../questions/recorded-run.ts';
-import {
-  LocalRealms,
-  REALMS_MAX,
-  type Realms,
-  type UnhandledRejection,
-} from '../../realm/realms.ts';
-import { sampleStacks } from '../../realm/stack-sampler.ts';
+import { REALMS_MAX, type Realms, type UnhandledRejection } from '../../realm/realms.ts';
 import type { Finding, Step } from '../../results/report.ts';
 import { namesOf } from '../../sim/names.ts';
 import { combineHashes } from '../../trace/hash.ts';
+import type { Engine, Interrupter } from './engine.ts';
 import { planOf, runScenario, type SimulationRun, withLoopLocation } from './run.ts';
 import { SharedCode, type SharedCodeOptions } from './shared-code.ts';
 import {
@@ -41,6 +34,7 @@ export interface SimulationSessionOptions extends Pick<TimeLimitOptions, 'isPati
   readonly lab: SimulatedLab;
   readonly loaded: LoadedBundle;
   readonly bootCode: string;
+  readonly engine: Engine;
   /** The folder of the submission, if a debugger is attached. Breakpoints refer to its files. */
   readonly debugging?: string;
   /** The real time that one run may take. */
@@ -106,7 +100,8 @@ export class SimulationSession implements RunSource {
     const { runTimeoutMs = defaultMs } = options;
     this.lab = lab;
     this.#options = options;
-    this.#timeoutMs = isolatesNodes(options) ? Number.POSITIVE_INFINITY : runTimeoutMs;
+    const isTimed = options.engine.interrupter !== undefined && !isolatesNodes(options);
+    this.#timeoutMs = isTimed ? runTimeoutMs : Number.POSITIVE_INFINITY;
     this.#submission = programOf(loaded, options);
     this.#shipped = loaded.shipped && programOf(loaded.shipped, options);
     this.framesOf = framesOf(loaded);
@@ -189,6 +184,7 @@ export class SimulationSession implements RunSource {
     options: SeedOptions,
   ): Promise<SimulationRun> {
     const { realms, locate } = this.#programOf(scenario);
+    const { interrupter } = this.#options.engine;
     const attempt: Attempt = (timeLimit) => {
       this.#options.onRun?.(RunTimer.hardLimitOf(timeLimit.limitMs));
       const nodeRealms = realms.acquire(nodeCountOf(scenario, seed, options), { sharedRealm });
@@ -200,6 +196,7 @@ export class SimulationSession implements RunSource {
         realms: nodeRealms,
         locate,
         timeLimit,
+        interrupter,
         ...options,
       });
       if (run.mustDiscardRealms) realms.discard();
@@ -218,8 +215,8 @@ export class SimulationSession implements RunSource {
       await realms.unhandledRejection();
       run = attempt(timeLimit);
     }
-    if (options.locatesEndlessLoops && run.endlessLoop !== undefined)
-      return locateEndlessLoop(run, attempt, locate);
+    if (options.locatesEndlessLoops && run.endlessLoop !== undefined && interrupter)
+      return locateEndlessLoop(run, attempt, locate, interrupter);
     const rejection = await realms.unhandledRejection();
     if (rejection === undefined || run.result.verdict === 'failed') return run;
     const node = rejection.slot === undefined ? undefined : run.names[rejection.slot];
@@ -233,6 +230,7 @@ async function locateEndlessLoop(
   run: SimulationRun,
   attempt: Attempt,
   locate: Program['locate'],
+  { sampleStacks }: Interrupter,
 ): Promise<SimulationRun> {
   const { place, beforeEventMs = 0 } = run.interruption ?? {};
   for (const searchMs of LOOP_SEARCH_MS) {
@@ -272,20 +270,10 @@ function rejectionFinding(
 }
 
 function programOf(bundle: LoadedBundle, options: SimulationSessionOptions): Program {
-  const { bootCode, debugging, createRemoteRealms } = options;
-  const { code } = bundle;
+  const { engine, bootCode, debugging, createRemoteRealms } = options;
   const sharedCode = new SharedCode(bundle, { isEnabled: !isolatesNodes(options) });
-  const mapUrl = debugging && sourceMapUrlOf(bundle.map, debugging);
   const realms =
-    createRemoteRealms?.(code) ??
-    new LocalRealms({ bootCode, code, sharedCode: sharedCode.source, mapUrl });
+    createRemoteRealms?.(bundle.code) ??
+    engine.createRealms(bundle, { bootCode, sharedCode: sharedCode.source, debugging });
   return { realms, sharedCode, locate: makeLocator(bundle) };
-}
-
-/** The source map as a data URL, with the absolute paths that debuggers need. */
-function sourceMapUrlOf(json: string, folder: string): string {
-  const map = JSON.parse(json) as { sources: string[] };
-  map.sources = map.sources.map((name) => pathToFileURL(resolve(folder, name)).href);
-  const data = Buffer.from(JSON.stringify(map)).toString('base64');
-  return `data:application/json;base64,${data}`;
 }

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../../testing/run.ts';
+import { NODE_ENGINE } from './node-engine.ts';
 import { openLoaded } from './open.ts';
 import { runScenario } from './run.ts';
 import { type Interruption, type TimeLimitOptions, timeLimitsOf } from './time-limits.ts';
@@ -82,6 +83,7 @@ test('a starved run is ended between two events, and is undecided', { retry: 3 }
     realms: [],
     locate: () => undefined,
     timeLimit: { limitMs, isToBlame: () => false },
+    interrupter: NODE_ENGINE.interrupter,
   });
   expect(result).toMatchObject({
     verdict: 'undecided',

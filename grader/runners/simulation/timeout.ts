@@ -3,7 +3,7 @@
  * which can interrupt an event that does not return. One timeout of V8 around a whole run is free,
  * whereas one per event would cost more than the events.
  */
-import vm from 'node:vm';
+import type { Interrupter } from './engine.ts';
 import type { Interruption } from './time-limits.ts';
 
 /** V8 waits this many times the limit, so that a run that still moves can end by itself. */
@@ -15,6 +15,10 @@ const GRACE_FACTOR = 1.125;
  */
 const CPU_SAMPLE_SHARE = 0.01;
 
+interface Sample extends ReturnType<Interrupter['cpuTime']> {
+  readonly atMs: number;
+}
+
 class TimeIsUp extends Error {}
 
 /** Whether an error means that {@link RunTimer.run} has cut off its script. */
@@ -24,11 +28,15 @@ export const isTimeout = (error: unknown) =>
 /** Times one attempt at a run, from its construction on. */
 export class RunTimer {
   readonly #limitMs: number;
-  readonly #start = sample();
-  #lastBetweenEvents = this.#start;
+  readonly #interrupter: Interrupter | undefined;
+  readonly #start: Sample;
+  #lastBetweenEvents: Sample;
 
-  constructor(limitMs: number) {
+  constructor(limitMs: number, interrupter: Interrupter | undefined) {
     this.#limitMs = limitMs;
+    this.#interrupter = interrupter;
+    this.#start = this.#sample();
+    this.#lastBetweenEvents = this.#start;
   }
 
   /** The real time after which V8 interrupts the run. */
@@ -41,17 +49,17 @@ export class RunTimer {
     const nowMs = performance.now();
     if (nowMs - this.#start.atMs > this.#limitMs) throw new TimeIsUp();
     if (nowMs - this.#lastBetweenEvents.atMs >= this.#limitMs * CPU_SAMPLE_SHARE)
-      this.#lastBetweenEvents = sample();
+      this.#lastBetweenEvents = this.#sample();
   };
 
   /** @throws {Error} for which {@link isTimeout} holds, at the time limit */
   run(script: () => void): void {
-    if (this.#limitMs === Number.POSITIVE_INFINITY) script();
-    else withTimeout(script, RunTimer.hardLimitOf(this.#limitMs));
+    if (this.#interrupter === undefined || this.#limitMs === Number.POSITIVE_INFINITY) script();
+    else this.#interrupter.runWithTimeout(script, RunTimer.hardLimitOf(this.#limitMs));
   }
 
   interruptionAt(place: string | undefined): Interruption {
-    const now = sample();
+    const now = this.#sample();
     const [start, last] = [this.#start, this.#lastBetweenEvents];
     const eventMs = now.atMs - last.atMs;
     // The CPU time of a process includes its other threads, so it can exceed the real time.
@@ -64,31 +72,9 @@ export class RunTimer {
       runCpuMs: Math.min(now.cpuMs - start.cpuMs, now.atMs - start.atMs),
     };
   }
-}
 
-function sample() {
-  const { user, system } = process.cpuUsage();
-  return { atMs: performance.now(), userMs: user / 1000, cpuMs: (user + system) / 1000 };
-}
-
-const RUN = new vm.Script('globalThis.faultlabRun()');
-
-let current: (() => void) | undefined;
-
-/**
- * One function for all runs. V8 keeps a script's call targets in the old generation, so a new
- * closure per run would keep that run alive, to be copied by every scavenge.
- */
-const runCurrent = () => current?.();
-
-function withTimeout(script: () => void, timeoutMs: number): void {
-  const holder = globalThis as unknown as { faultlabRun?: () => void };
-  holder.faultlabRun = runCurrent;
-  current = script;
-  try {
-    RUN.runInThisContext({ timeout: timeoutMs });
-  } finally {
-    current = undefined;
-    delete holder.faultlabRun;
+  #sample(): Sample {
+    const { userMs = 0, cpuMs = 0 } = this.#interrupter?.cpuTime() ?? {};
+    return { atMs: performance.now(), userMs, cpuMs };
   }
 }

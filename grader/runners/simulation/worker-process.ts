@@ -4,13 +4,15 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { hasOwnProcessGroup, type Isolation, nodeOptions } from '../../os/isolation.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { WORKER_FILE } from '../../os/paths.ts';
 import { SIMULATION_FLAGS } from '../../realm/flags.ts';
-import type { Finding } from '../../results/report.ts';
+import type { WorkerAnswer, WorkerJob } from './jobs.ts';
+import type { Death, WorkerHandle, WorkerHost, WorkerListeners } from './pool.ts';
 import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
-import type { OpenJob, WorkerAnswer, WorkerJob } from './worker.ts';
+import type { OpenJob } from './worker.ts';
 
 /** A worker that uses more memory than this is killed. */
 export const RSS_BYTES_MAX = 700 * 1024 * 1024;
@@ -30,18 +32,29 @@ const SEED_TIMEOUT_MS = 600_000;
 const OUT_OF_MEMORY_TEXT = /out of memory|invalid size error|Fatal process OOM/i;
 const STDERR_CHARS_MAX = 16_384;
 
-/** Why a worker has ended: at a limit, or for a reason that says nothing about the submission. */
-export type Death =
-  | { readonly limit: Omit<Finding, 'atMs'> }
-  | { readonly limit?: undefined; readonly cause: string };
-
-export interface WorkerProcessOptions {
-  readonly isolation: Isolation;
-  readonly onAnswer: (answer: WorkerAnswer) => void;
-  readonly onDeath: (death: Death) => void;
+export interface ProcessHostOptions {
+  /** @default one for each core */
+  readonly jobs?: number | undefined;
+  readonly isolation?: Isolation | undefined;
 }
 
-export class WorkerProcess {
+/** Runs the workers of a pool in processes, each of which loads this submission. */
+export function processHost(open: OpenJob, options: ProcessHostOptions): WorkerHost {
+  const { jobs, isolation = 'home' } = options;
+  return {
+    workersMax: Math.max(1, jobs || availableParallelism()),
+    advice: 'try: lab doctor',
+    start: (listeners) => new WorkerProcess(open, isolation, listeners),
+  };
+}
+
+/** These are killed on exit, because Ctrl-C does not reach other process groups. */
+const running = new Set<WorkerProcess>();
+process.on('exit', () => {
+  for (const worker of running) worker.kill();
+});
+
+class WorkerProcess implements WorkerHandle {
   readonly #child: ChildProcess;
   readonly #isolation: Isolation;
   #seed = new Allowance(SEED_TIMEOUT_MS);
@@ -49,9 +62,11 @@ export class WorkerProcess {
   #killReason: Death | undefined;
   #stderr = '';
 
-  constructor(open: OpenJob, { isolation, onAnswer, onDeath }: WorkerProcessOptions) {
+  constructor(open: OpenJob, isolation: Isolation, { onAnswer, onDeath }: WorkerListeners) {
     this.#isolation = isolation;
     this.#child = forkWorker(open, isolation);
+    running.add(this);
+    this.#child.on('exit', () => running.delete(this));
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#stderr = (this.#stderr + text).slice(-STDERR_CHARS_MAX);
       if (process.env.DEBUG) process.stderr.write(text);
@@ -66,7 +81,7 @@ export class WorkerProcess {
       this.kill();
       onDeath(this.#deathBy(message));
     });
-    this.#child.send({ ...open, remote: isolation === 'official' } satisfies WorkerJob);
+    this.#child.send({ ...open, remote: isolation === 'official' } satisfies OpenJob);
   }
 
   send(job: WorkerJob): void {
@@ -75,7 +90,6 @@ export class WorkerProcess {
     this.#child.send(job);
   }
 
-  /** Kills the worker if it is over a limit. Call it often while the worker is busy. */
   checkLimits(): void {
     if (this.#killReason !== undefined) return;
     this.#killReason = this.#exceededLimit();

@@ -1,0 +1,90 @@
+/**
+ * Reads and writes the `mappings` of a source map (ECMA-426). Node's `SourceMap` cannot write, and
+ * does not exist in a browser.
+ */
+
+/** A position in the generated code, and the position that it comes from. All count from 0. */
+export interface Mapping {
+  readonly line: number;
+  readonly column: number;
+  /** An index into the map's `sources`. */
+  readonly source: number;
+  readonly sourceLine: number;
+  readonly sourceColumn: number;
+}
+
+const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
+const CONTINUES = 32;
+const ORIGIN: Mapping = { line: 0, column: 0, source: 0, sourceLine: 0, sourceColumn: 0 };
+
+/** Returns the mappings in the order of the generated code, without their names. */
+export function decodeMappings(text: string): Mapping[] {
+  const mappings: Mapping[] = [];
+  let { source, sourceLine, sourceColumn } = ORIGIN;
+  for (const [line, segments] of text.split(';').entries()) {
+    let column = 0;
+    for (const segment of segments.split(',')) {
+      const [byColumn = 0, bySource, byLine = 0, bySourceColumn = 0] = decodeNumbers(segment);
+      column += byColumn;
+      if (bySource === undefined) continue;
+      source += bySource;
+      sourceLine += byLine;
+      sourceColumn += bySourceColumn;
+      mappings.push({ line, column, source, sourceLine, sourceColumn });
+    }
+  }
+  return mappings;
+}
+
+export function encodeMappings(mappings: readonly Mapping[]): string {
+  const segments = mappings.map((mapping, i) => {
+    const last = mappings[i - 1] ?? ORIGIN;
+    const newLines = mapping.line - last.line;
+    const differences = [
+      mapping.column - (newLines > 0 ? 0 : last.column),
+      mapping.source - last.source,
+      mapping.sourceLine - last.sourceLine,
+      mapping.sourceColumn - last.sourceColumn,
+    ];
+    const separator = newLines === 0 && i > 0 ? ',' : ';'.repeat(newLines);
+    return separator + differences.map(encodeNumber).join('');
+  });
+  return segments.join('');
+}
+
+/** The last mapping at or before a position. */
+export function mappingAt(
+  mappings: readonly Mapping[],
+  { line, column }: Pick<Mapping, 'line' | 'column'>,
+): Mapping | undefined {
+  let [low, high] = [0, mappings.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const mapping = mappings[middle] ?? ORIGIN;
+    if ((mapping.line - line || mapping.column - column) <= 0) low = middle + 1;
+    else high = middle;
+  }
+  return mappings[low - 1];
+}
+
+/** A number has five bits in each digit, lowest first. Its lowest bit is the sign. */
+function decodeNumbers(segment: string): number[] {
+  const numbers: number[] = [];
+  let [bits, shift] = [0, 0];
+  for (const character of segment) {
+    const digit = BASE64.indexOf(character);
+    bits |= (digit % CONTINUES) << shift;
+    shift += 5;
+    if (digit >= CONTINUES) continue;
+    numbers.push(bits & 1 ? -(bits >>> 1) : bits >>> 1);
+    [bits, shift] = [0, 0];
+  }
+  return numbers;
+}
+
+function encodeNumber(value: number): string {
+  let bits = 2 * Math.abs(value) + (value < 0 ? 1 : 0);
+  let text = '';
+  for (; bits >= CONTINUES; bits >>>= 5) text += BASE64[CONTINUES + (bits % CONTINUES)];
+  return text + BASE64[bits];
+}

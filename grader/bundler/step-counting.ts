@@ -1,0 +1,127 @@
+/**
+ * Instruments a bundle to report each step: one iteration of a loop, or one call of a function. A
+ * browser cannot interrupt a script, so this is how `realm/scope/step-limit.ts` ends an endless loop
+ * and finds its line. Every line keeps its number, and the source map follows the columns.
+ */
+import { type AnyNode, type Position, parse } from 'acorn';
+import { full } from 'acorn-walk';
+import type { BuildProblem } from '../results/report.ts';
+import {
+  BUNDLE_NAME,
+  type LoadedBundle,
+  makeLocator,
+  STEP_FUNCTION,
+  sourceLines,
+} from './loaded-bundle.ts';
+import { decodeMappings, encodeMappings } from './source-map.ts';
+
+type Code = Pick<LoadedBundle, 'code' | 'map' | 'stepSites'>;
+
+/** Lines count from 1 and columns from 0, as in acorn. */
+interface Point extends Position {
+  readonly offset: number;
+}
+
+interface Insertion extends Point {
+  readonly text: string;
+}
+
+/** Returns a problem for a syntax error that esbuild has let pass, as in a regular expression. */
+export function withStepCounting(
+  bundle: Code,
+): { readonly compiled: Code } | { readonly problems: readonly BuildProblem[] } {
+  let program: AnyNode;
+  try {
+    program = parse(bundle.code, { ecmaVersion: 'latest', locations: true });
+  } catch (error) {
+    return { problems: [syntaxProblemOf(error, bundle)] };
+  }
+  const sites: { readonly start: Point; readonly isLoop: boolean }[] = [];
+  const insertions: Insertion[] = [];
+  full(program, (node) => {
+    const body = bodyOf(node);
+    if (body === undefined) return;
+    const isLoop = node.type.endsWith('Statement');
+    insertions.push(...insertionsFor(body, { step: `${STEP_FUNCTION}(${sites.length})`, isLoop }));
+    sites.push({ start: startOf(node), isLoop });
+  });
+  insertions.sort((a, b) => a.offset - b.offset);
+
+  const movedColumn = columnMover(insertions);
+  const map = JSON.parse(bundle.map);
+  const mappings = decodeMappings(map.mappings).map((mapping) => {
+    return { ...mapping, column: movedColumn({ ...mapping, line: mapping.line + 1 }) };
+  });
+  const pieces = insertions.map(
+    ({ offset, text }, i) => text + bundle.code.slice(offset, insertions[i + 1]?.offset),
+  );
+  return {
+    compiled: {
+      code: bundle.code.slice(0, insertions[0]?.offset) + pieces.join(''),
+      map: JSON.stringify({ ...map, names: [], mappings: encodeMappings(mappings) }),
+      stepSites: sites.map(({ start, isLoop }) => {
+        return { frame: frameOf({ ...start, column: movedColumn(start) }), isLoop };
+      }),
+    },
+  };
+}
+
+/** The body of a loop or a function. */
+function bodyOf(node: AnyNode): AnyNode | undefined {
+  switch (node.type) {
+    case 'WhileStatement':
+    case 'DoWhileStatement':
+    case 'ForStatement':
+    case 'ForInStatement':
+    case 'ForOfStatement':
+    case 'FunctionDeclaration':
+    case 'FunctionExpression':
+    case 'ArrowFunctionExpression':
+      return node.body;
+    default:
+      return undefined;
+  }
+}
+
+function insertionsFor(
+  body: AnyNode,
+  { step, isLoop }: { step: string; isLoop: boolean },
+): Insertion[] {
+  if (body.type !== 'BlockStatement') {
+    return [
+      { ...startOf(body), text: isLoop ? `{${step};` : `(${step},` },
+      { ...endOf(body), text: isLoop ? '}' : ')' },
+    ];
+  }
+  // `"use strict"` counts only as the first statement.
+  const directive = body.body.findLast((statement) => 'directive' in statement);
+  const { line, column, offset } = startOf(body);
+  const at = directive ? endOf(directive) : { line, column: column + 1, offset: offset + 1 };
+  return [{ ...at, text: `${step};` }];
+}
+
+const NOWHERE: Position = { line: 1, column: 0 };
+const startOf = ({ loc, start }: AnyNode): Point => ({ ...(loc?.start ?? NOWHERE), offset: start });
+const endOf = ({ loc, end }: AnyNode): Point => ({ ...(loc?.end ?? NOWHERE), offset: end });
+
+const frameOf = ({ line, column }: Position) => `${BUNDLE_NAME}:${line}:${column + 1}`;
+
+/** Returns a function that tells in which column a position is after the insertions. */
+function columnMover(insertions: readonly Insertion[]): (position: Position) => number {
+  const byLine = new Map<number, Insertion[]>();
+  for (const insertion of insertions)
+    byLine.set(insertion.line, [...(byLine.get(insertion.line) ?? []), insertion]);
+  return ({ line, column }) =>
+    (byLine.get(line) ?? [])
+      .filter((insertion) => insertion.column <= column)
+      .reduce((moved, { text }) => moved + text.length, column);
+}
+
+function syntaxProblemOf(error: unknown, bundle: Code): BuildProblem {
+  const { message, loc = NOWHERE } = error as Error & { loc?: Position };
+  const where = makeLocator(bundle)(frameOf(loc));
+  const text = message.replace(/ \(\d+:\d+\)$/, '');
+  return where
+    ? { where, text, line: sourceLines(bundle)(where).trim() }
+    : { where: '(submission)', text };
+}

@@ -1,0 +1,62 @@
+/**
+ * Grades a submission that is loaded in a runner: the parts, the questions, and the report. It does
+ * no I/O, so a web page grades with it too.
+ */
+import type { Lab } from '../lab/lab.ts';
+import { ANSWERS_FILE, explanationOf } from '../questions/answers.ts';
+import { hasQuestions } from '../questions/sheet.ts';
+import { WRITE_UP_FILE } from '../questions/write-up.ts';
+import type { Explanation, Report } from '../results/report.ts';
+import type { Runner } from '../runners/runner.ts';
+import { problemReport, reportOf } from './assemble.ts';
+import type { RunnerGradeOptions } from './options.ts';
+import { gradeParts } from './parts.ts';
+
+export interface LoadedSubmission {
+  readonly runner: Runner;
+  /** The hash of the bundle. */
+  readonly hash: string;
+  /** The text of a file of the submission, or undefined if there is none to use. */
+  readonly readFile: (name: string) => string | undefined;
+}
+
+/** Closes the runner when it is done. Rejects when `signal` aborts. */
+export async function gradeLoaded(
+  lab: Lab,
+  submission: LoadedSubmission,
+  options: RunnerGradeOptions,
+): Promise<Report> {
+  const { runner, hash } = submission;
+  const aborted = new Promise<never>((_, reject) => {
+    options.signal?.addEventListener('abort', () => reject(options.signal?.reason), { once: true });
+  });
+  aborted.catch(() => {});
+  try {
+    options.signal?.throwIfAborted();
+    const problems = await Promise.race([runner.problems?.() ?? [], aborted]);
+    if (problems.length > 0) return problemReport(lab, problems);
+    const explain = explainFor(lab, submission, options);
+    const parts = await Promise.race([gradeParts(lab, runner, options, explain), aborted]);
+    const explanation = await Promise.race([explain, aborted]);
+    return reportOf(lab, hash, [], parts, explanation);
+  } finally {
+    await runner.close();
+  }
+}
+
+/** Grades the answers and the write-up, if the submission has any or points depend on them. */
+async function explainFor(
+  lab: Lab,
+  { runner, readFile }: LoadedSubmission,
+  { only }: RunnerGradeOptions,
+): Promise<Explanation | undefined> {
+  if (only !== undefined || runner.explain === undefined) return undefined;
+  if (!hasQuestions(lab)) return undefined;
+  const text = readFile(ANSWERS_FILE);
+  const writeUp = readFile(WRITE_UP_FILE);
+  const hasExplainPoints = lab.parts.some((part) => part.explain !== undefined);
+  if (text === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
+  const sheet = await runner.explain(writeUp);
+  if (sheet !== undefined) return explanationOf(lab, sheet, text);
+  return { runs: [], questions: [], problem: 'the questions could not be made: a run never ended' };
+}

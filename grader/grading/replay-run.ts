@@ -1,0 +1,89 @@
+/** Repeats one run in a session, and makes its trace safe to show. It does no I/O. */
+import { findScenario, type SimulatedLab } from '../lab/lab.ts';
+import type { SeedResult, Step } from '../results/report.ts';
+import { sanitize, sanitizeDeep } from '../results/sanitize.ts';
+import type { SimulationRun } from '../runners/simulation/run.ts';
+import type { SimulationSession } from '../runners/simulation/session.ts';
+import { kindOf, sortNodes } from '../sim/names.ts';
+import type { EventKind, TraceEvent } from '../trace/event.ts';
+
+/** One event of a replay. */
+export interface TraceLine {
+  readonly atMs: number;
+  /** Undefined for a cluster-wide event. */
+  readonly node: string | undefined;
+  readonly kind: EventKind;
+  readonly facts: TraceEvent;
+  /** A description that is safe to print. */
+  readonly text: string;
+  /** A short summary of the message, if its lab has a formatter for it. */
+  readonly short?: string | undefined;
+}
+
+export interface Replay {
+  /** The node ids, grouped by kind and sorted. */
+  readonly nodes: readonly string[];
+  readonly result: SeedResult;
+  readonly trace: readonly TraceLine[];
+}
+
+export interface RunToReplay {
+  readonly scenario: string;
+  readonly seed: number;
+  /** A shrunk plan to run instead of the generated one. */
+  readonly plan?: readonly Step[];
+}
+
+/** `labs` are the session's lab and those that it uses. Their formatters summarize the messages. */
+export async function replayIn(
+  session: SimulationSession,
+  { scenario: id, seed, plan }: RunToReplay,
+  labs: readonly SimulatedLab[],
+): Promise<Replay> {
+  const scenario = findScenario(session.lab, id);
+  if (scenario === undefined) throw new Error(`${session.lab.slug} has no scenario ${id}`);
+  const overrides = { keepTrace: true, locatesEndlessLoops: true, ...(plan ? { plan } : {}) };
+  return printableRun(await session.run(scenario, seed, overrides), labs);
+}
+
+/** The replay of a run that has kept its trace. */
+export function printableRun(
+  { result, trace, names }: Pick<SimulationRun, 'result' | 'trace' | 'names'>,
+  labs: readonly SimulatedLab[],
+): Replay {
+  const formatters = Object.assign({}, ...labs.map(({ messageFormatters }) => messageFormatters));
+  const printable = trace.map((line) => toPrintableLine(line, formatters));
+  return { result: sanitizeDeep(result), trace: printable, nodes: sortNodeIds(names) };
+}
+
+type MessageFormatters = NonNullable<SimulatedLab['messageFormatters']>;
+
+/** Wraps a trace line so that its text is sanitized lazily, because most lines are never read. */
+function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceLine {
+  const { atMs, node, kind, facts } = line;
+  const { wire } = facts;
+  const format =
+    wire && Object.hasOwn(formatters, wire.method) ? formatters[wire.method] : undefined;
+  return {
+    atMs,
+    node,
+    kind,
+    facts,
+    get text() {
+      return sanitize(line.text);
+    },
+    get short() {
+      try {
+        return wire && format && sanitize(format(wire));
+      } catch {
+        return undefined; // The body does not match the lab's contract.
+      }
+    },
+  };
+}
+
+/** Groups ids by kind and sorts them numerically: `n2`, `n4`, `n7`, `c1`. */
+function sortNodeIds(names: readonly string[]): string[] {
+  const kinds = [...new Set(names.map(kindOf))];
+  return kinds.flatMap((kind) => sortNodes(names.filter((name) => kindOf(name) === kind)));
+}

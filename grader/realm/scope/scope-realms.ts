@@ -1,0 +1,82 @@
+/**
+ * The realms of one submission in a Web Worker. They need a bundle for a browser, and cut off an
+ * endless event themselves.
+ */
+import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
+import { NodeProcessError } from '../node-process-error.ts';
+import type { HostFunctions } from '../protocol.ts';
+import { type NodeRealm, Realm } from '../realm.ts';
+import type { RealmSharing, Realms, UnhandledRejection } from '../realms.ts';
+import { createPromiseQueue, type PromiseQueue } from './promise.ts';
+import { createScope } from './scope.ts';
+import { StepLimit, type StepLimitOptions } from './step-limit.ts';
+
+export interface ScopeRealmsOptions extends Pick<StepLimitOptions, 'eventMs' | 'onProgress'> {
+  readonly bootCode: string;
+  readonly bundle: LoadedBundle;
+}
+
+/** Serves a node that has been cut off. What it does while its stack unwinds is not part of the run. */
+const DEAF_HOST = new Proxy({}, { get: () => () => '' }) as HostFunctions;
+
+export class ScopeRealms implements Realms {
+  readonly #options: ScopeRealmsOptions;
+  #scopes: { readonly realm: Realm; readonly promises: PromiseQueue }[] = [];
+  #isShared = false;
+
+  constructor(options: ScopeRealmsOptions) {
+    if (options.bundle.stepSites === undefined)
+      throw new Error('this submission was bundled for Node, not for a browser');
+    this.#options = options;
+  }
+
+  acquire(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
+    while (this.#scopes.length < (sharedRealm ? 1 : count)) this.#scopes.push(this.#createScope());
+    this.#isShared = sharedRealm;
+    const realms = this.#scopes.map(({ realm }) => realm);
+    return sharedRealm ? Array<Realm>(count).fill(realms[0] as Realm) : realms;
+  }
+
+  async unhandledRejection(): Promise<UnhandledRejection | undefined> {
+    const rejections = this.#scopes.flatMap(({ realm, promises }, slot) =>
+      promises
+        .takeUnhandled()
+        .slice(0, 1)
+        .map((reason) => ({ realm, slot, reason })),
+    );
+    const [first] = rejections;
+    if (first === undefined) return undefined;
+    const { text, stack } = JSON.parse(first.realm.api.describe(first.reason));
+    return { slot: this.#isShared ? undefined : first.slot, text, stack };
+  }
+
+  discard(): void {
+    this.#scopes = [];
+  }
+
+  close(): void {
+    this.discard();
+  }
+
+  #createScope() {
+    const { bootCode, bundle, eventMs, onProgress } = this.#options;
+    const promises = createPromiseQueue();
+    const limit = new StepLimit({
+      sites: bundle.stepSites ?? [],
+      eventMs,
+      onProgress,
+      onExceeded: () => void realm.attach({ host: DEAF_HOST, slot: 0 }),
+    });
+    const realm: Realm = new Realm({
+      ...createScope({ bootCode, code: bundle.code, Promise: promises.Promise, step: limit.step }),
+      // The realm catches what a step throws. Each event ends here, so the host learns of it here.
+      drain() {
+        promises.drain();
+        if (limit.frames !== undefined)
+          throw new NodeProcessError('hangs', `no return within ${eventMs} ms`, limit.frames);
+        limit.endEvent();
+      },
+    });
+    return { realm, promises };
+  }
+}

@@ -1,0 +1,46 @@
+/** Creates the V8 contexts of realms in Node. */
+import vm from 'node:vm';
+import { BUNDLE_NAME } from '../bundler/loaded-bundle.ts';
+import { drainOf } from './drain.ts';
+import type { RealmContext } from './realm.ts';
+
+/** The scripts that a realm evaluates. */
+export interface RealmCode {
+  readonly bootCode: string;
+  /** The bundle of the submission. */
+  readonly code: string;
+  /** The bundle rewritten to use shared code; see `bundler/shared-code.ts`. */
+  readonly sharedCode?: string | undefined;
+  /** The source map as a URL, for a debugger. */
+  readonly mapUrl?: string | undefined;
+}
+
+/** The scripts of one submission, compiled once for all its realms. */
+export class RealmSource {
+  readonly #boot: vm.Script;
+  readonly #submission: vm.Script;
+  readonly #sharedCode: vm.Script | undefined;
+
+  constructor({ bootCode, code, sharedCode, mapUrl }: RealmCode) {
+    this.#boot = new vm.Script(bootCode, { filename: 'faultlab-boot.js' });
+    const comment = mapUrl === undefined ? '' : `\n//# sourceMappingURL=${mapUrl}`;
+    this.#submission = new vm.Script(code + comment, { filename: BUNDLE_NAME });
+    if (sharedCode !== undefined)
+      this.#sharedCode = new vm.Script(sharedCode, { filename: BUNDLE_NAME });
+  }
+
+  createContext(name: string): RealmContext {
+    // A "vanilla" global: no interceptors, so globals are as fast as anywhere, and can be frozen.
+    const context = vm.createContext(vm.constants.DONT_CONTEXTIFY as unknown as vm.Context, {
+      name,
+      microtaskMode: 'afterEvaluate',
+      codeGeneration: { strings: false, wasm: false },
+    });
+    return {
+      drain: drainOf(context),
+      install: this.#boot.runInContext(context),
+      factory: this.#submission.runInContext(context),
+      sharedFactory: this.#sharedCode?.runInContext(context),
+    };
+  }
+}

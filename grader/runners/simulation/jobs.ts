@@ -1,0 +1,114 @@
+/**
+ * The jobs that a pool sends to a worker, the answers, and how a worker does a job. The worker may
+ * be a process (`worker.ts`) or a Web Worker.
+ */
+import { findScenario } from '../../lab/lab.ts';
+import { makeSheet, type QuestionSheet } from '../../questions/sheet.ts';
+import { isCutOff, type SeedResult, type ShrinkResult } from '../../results/report.ts';
+import { runTwice } from './determinism.ts';
+import type { SimulationSession } from './session.ts';
+import { shrink, traceEndlessLoop } from './shrink.ts';
+
+interface Job {
+  readonly job: number;
+  /** Applies the long limits of time; see `time-limits.ts`. */
+  readonly isPatient?: boolean;
+}
+
+export interface RunJob extends Job {
+  readonly type: 'run';
+  readonly scenario: string;
+  readonly seeds: readonly number[];
+  /** Reruns the first seed in new realms, to check determinism. */
+  readonly checkTwice: boolean;
+}
+
+export interface ShrinkJob extends Job {
+  readonly type: 'shrink';
+  readonly scenario: string;
+  readonly seed: number;
+  /** The budget in simulation events. */
+  readonly budget?: number;
+  readonly isKnownToLoop: boolean;
+}
+
+/** Builds the lab's questions about this submission. */
+export interface ExplainJob extends Job {
+  readonly type: 'explain';
+  /** The text of the student's write-up, to be checked. */
+  readonly writeUp?: string;
+}
+
+export type WorkerJob = RunJob | ShrinkJob | ExplainJob;
+
+export type WorkerAnswer =
+  | { readonly type: 'ready' }
+  | { readonly type: 'begin'; readonly job: number; readonly seed: number }
+  /** Announces a run and its time limit. */
+  | { readonly type: 'attempt'; readonly job: number; readonly allowedMs: number }
+  | {
+      readonly type: 'seed';
+      readonly job: number;
+      readonly result: SeedResult;
+      /** Where an endless loop was seen: `raft.ts:12:3`. */
+      readonly loopLocation?: string | undefined;
+    }
+  | { readonly type: 'done'; readonly job: number }
+  | { readonly type: 'shrunk'; readonly job: number; readonly shrunk: ShrinkResult | undefined }
+  | { readonly type: 'sheet'; readonly job: number; readonly sheet: QuestionSheet };
+
+/** A worker's session with its submission. It is reopened when a job needs the other time limits. */
+export class WorkerSession {
+  readonly #open: (options: { readonly isPatient: boolean }) => Promise<SimulationSession>;
+  #current: { readonly session: SimulationSession; readonly isPatient: boolean } | undefined;
+
+  constructor(open: (options: { readonly isPatient: boolean }) => Promise<SimulationSession>) {
+    this.#open = open;
+  }
+
+  async get({ isPatient = false }: Pick<Job, 'isPatient'> = {}): Promise<SimulationSession> {
+    if (this.#current?.isPatient !== isPatient) {
+      this.close();
+      this.#current = { session: await this.#open({ isPatient }), isPatient };
+    }
+    return this.#current.session;
+  }
+
+  close(): void {
+    this.#current?.session.close();
+    this.#current = undefined;
+  }
+}
+
+export async function performJob(
+  job: WorkerJob,
+  session: SimulationSession,
+  answer: (answer: WorkerAnswer) => void,
+): Promise<void> {
+  const { lab } = session;
+  if (job.type === 'explain') {
+    answer({ type: 'begin', job: job.job, seed: 0 });
+    answer({ type: 'sheet', job: job.job, sheet: await makeSheet(session, lab, job.writeUp) });
+    return;
+  }
+  const scenario = findScenario(lab, job.scenario);
+  if (scenario === undefined) throw new Error(`no ${job.scenario}`);
+  if (job.type === 'shrink') {
+    answer({ type: 'begin', job: job.job, seed: job.seed });
+    const shrunk = job.isKnownToLoop
+      ? await traceEndlessLoop(session, scenario, job.seed)
+      : await shrink(session, scenario, job.seed, job.budget);
+    answer({ type: 'shrunk', job: job.job, shrunk });
+    return;
+  }
+  for (const seed of job.seeds) {
+    answer({ type: 'begin', job: job.job, seed });
+    const checksDeterminism = job.checkTwice && seed === job.seeds[0];
+    const { result, endlessLoop } = checksDeterminism
+      ? { result: await runTwice(session, scenario, seed), endlessLoop: undefined }
+      : await session.run(scenario, seed, { locatesEndlessLoops: true });
+    answer({ type: 'seed', job: job.job, result, loopLocation: endlessLoop?.location });
+    if (isCutOff(result)) break;
+  }
+  answer({ type: 'done', job: job.job });
+}

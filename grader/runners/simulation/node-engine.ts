@@ -1,0 +1,50 @@
+/** The engine of sessions in Node: realms are V8 contexts, and V8 interrupts an endless run. */
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import vm from 'node:vm';
+import { LocalRealms } from '../../realm/local-realms.ts';
+import { sampleStacks } from '../../realm/stack-sampler.ts';
+import type { Engine } from './engine.ts';
+
+export const NODE_ENGINE: Engine = {
+  createRealms({ code, map }, { bootCode, sharedCode, debugging }) {
+    const mapUrl = debugging && sourceMapUrlOf(map, debugging);
+    return new LocalRealms({ bootCode, code, sharedCode, mapUrl });
+  },
+  interrupter: { runWithTimeout, cpuTime, sampleStacks },
+};
+
+/** The source map as a data URL, with the absolute paths that debuggers need. */
+function sourceMapUrlOf(json: string, folder: string): string {
+  const map = JSON.parse(json) as { sources: string[] };
+  map.sources = map.sources.map((name) => pathToFileURL(resolve(folder, name)).href);
+  const data = Buffer.from(JSON.stringify(map)).toString('base64');
+  return `data:application/json;base64,${data}`;
+}
+
+function cpuTime() {
+  const { user, system } = process.cpuUsage();
+  return { userMs: user / 1000, cpuMs: (user + system) / 1000 };
+}
+
+const RUN = new vm.Script('globalThis.faultlabRun()');
+
+let current: (() => void) | undefined;
+
+/**
+ * One function for all runs. V8 keeps a script's call targets in the old generation, so a new
+ * closure per run would keep that run alive, to be copied by every scavenge.
+ */
+const runCurrent = () => current?.();
+
+function runWithTimeout(script: () => void, timeoutMs: number): void {
+  const holder = globalThis as unknown as { faultlabRun?: () => void };
+  holder.faultlabRun = runCurrent;
+  current = script;
+  try {
+    RUN.runInThisContext({ timeout: timeoutMs });
+  } finally {
+    current = undefined;
+    delete holder.faultlabRun;
+  }
+}
