@@ -44,6 +44,7 @@ export function fixedJobs(labs: readonly Lab[]): Job[] {
       'long tests',
       `bash scripts/verify/backends.sh with-images ${npm('test:long', withoutContracts)}`,
     ),
+    cpu('long browser tests', npm('vitest:browser', '--tags-filter=long')),
     cpu(
       'editor tests',
       'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',

@@ -1,0 +1,54 @@
+/**
+ * What a page can ask of a submission in a Web Worker, besides grading it. Each function runs in the
+ * worker, with the session of its connection. Its argument and its result are cloned.
+ */
+import { replayIn } from '../../../grading/replay-run.ts';
+import { findScenario, type SimulatedLab } from '../../../lab/lab.ts';
+import { makeSheet } from '../../../questions/sheet.ts';
+import { describeShrinking } from '../../../report/terminal.ts';
+import type { ShrinkResult } from '../../../results/report.ts';
+import type { SimulationSession } from '../../../runners/simulation/session.ts';
+import { isShorter, shrink } from '../../../runners/simulation/shrink.ts';
+import { runPageData } from '../../../viewer/run/convert.ts';
+import type { RunPageData } from '../../../viewer/run/data.ts';
+import { withUsedLabs } from './labs.ts';
+
+interface Run {
+  readonly scenario: string;
+  readonly seed: number;
+}
+
+interface RunToShow extends Run {
+  /** Replaces the run, if it is shorter. */
+  readonly shrunk?: ShrinkResult | undefined;
+}
+
+export const CALLS = {
+  /** Undefined if the run passes. */
+  shrink: (session: SimulationSession, { scenario, seed }: Run) =>
+    shrink(session, scenarioOf(session.lab, scenario), seed),
+
+  async replay(session: SimulationSession, run: RunToShow): Promise<RunPageData> {
+    const { lab } = session;
+    const { id, title } = scenarioOf(lab, run.scenario);
+    const shrunk = run.shrunk && isShorter(run.shrunk) ? run.shrunk : undefined;
+    const choice = { scenario: id, seed: run.seed, ...(shrunk && { plan: shrunk.plan }) };
+    return runPageData({
+      replay: await replayIn(session, choice, await withUsedLabs(lab)),
+      statePicture: lab.statePicture?.(),
+      title,
+      lab: lab.title,
+      scenario: id,
+      command: `lab replay ${lab.slug} ${id} --seed ${run.seed}${shrunk ? ' --shrunk' : ''}`,
+      ...(shrunk && { shrunk: describeShrinking(shrunk) }),
+    });
+  },
+
+  questions: (session: SimulationSession, _: undefined) => makeSheet(session, session.lab),
+};
+
+function scenarioOf(lab: SimulatedLab, id: string) {
+  const scenario = findScenario(lab, id);
+  if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
+  return scenario;
+}

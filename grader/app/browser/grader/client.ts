@@ -1,0 +1,79 @@
+/** The grader as a page uses it. Pages get this module from `load.ts`. */
+import { gradeLoaded } from '../../../grading/grade-loaded.ts';
+import type { RunnerGradeOptions } from '../../../grading/options.ts';
+import type { Report } from '../../../results/report.ts';
+import type { Runner } from '../../../runners/runner.ts';
+import type { WorkerAnswer } from '../../../runners/simulation/jobs.ts';
+import { type Death, type WorkerHost, WorkerPool } from '../../../runners/simulation/pool.ts';
+import { ENDLESS_LOOP } from '../../../runners/simulation/runaways.ts';
+import { loadLab } from './labs.ts';
+import type { ArgumentOf, CallName, ResultOf, Submission } from './protocol.ts';
+import { WorkerConnection, WorkerHung } from './worker-connection.ts';
+
+/** More workers would each spend more time on warming up than they save. */
+const WORKERS_MAX = 4;
+
+export interface BrowserGradeOptions extends RunnerGradeOptions {
+  /** The files of the submission by name, for the answers to its questions. */
+  readonly files?: Readonly<Record<string, string>>;
+}
+
+/** Grades as `lab test` does. Rejects when `signal` aborts, which stops all runs at once. */
+export async function grade(submission: Submission, options: BrowserGradeOptions): Promise<Report> {
+  const lab = await loadLab(submission.lab);
+  const runner = openRunner(submission);
+  const readFile = (name: string) => options.files?.[name];
+  return gradeLoaded(lab, { runner, hash: submission.loaded.hash, readFile }, options);
+}
+
+/** The caller must close it. */
+export const openRunner = (submission: Submission): Runner =>
+  new WorkerPool(webWorkerHost(submission));
+
+/** A submission that is open in a worker of its own. */
+export interface Connection {
+  /** Runs a function of `calls.ts`. Calls are answered in order. */
+  call<Name extends CallName>(name: Name, argument: ArgumentOf<Name>): Promise<ResultOf<Name>>;
+  /** Cancels the calls in progress, which reject with an `AbortError`. */
+  close(): void;
+}
+
+export function connect(submission: Submission): Connection {
+  const worker = new WorkerConnection(submission);
+  return {
+    call: <Name extends CallName>(name: Name, argument: ArgumentOf<Name>) =>
+      worker.request({ type: 'call', name, argument }) as Promise<ResultOf<Name>>,
+    close: () => worker.close(),
+  };
+}
+
+function webWorkerHost(submission: Submission): WorkerHost {
+  return {
+    // One core is left to the page.
+    workersMax: Math.min(WORKERS_MAX, Math.max(1, navigator.hardwareConcurrency - 1)),
+    advice: 'check the connection, and reload the page',
+    start({ onAnswer, onDeath }) {
+      // The last answer to a job is held until the worker is idle, so that it can then be reused.
+      let lastAnswer: WorkerAnswer = { type: 'ready' };
+      const worker = new WorkerConnection(submission, (answer) => {
+        if (answer.type === 'begin' || answer.type === 'seed') onAnswer(answer);
+        else lastAnswer = answer;
+      });
+      const follow = (request: Promise<unknown>) =>
+        request.then(
+          () => onAnswer(lastAnswer),
+          (error: Error) => {
+            worker.close();
+            onDeath(deathBy(error));
+          },
+        );
+      follow(worker.opened);
+      return { send: (job) => void follow(worker.request(job)), kill: () => worker.close() };
+    },
+  };
+}
+
+const deathBy = (error: Error): Death =>
+  error instanceof WorkerHung
+    ? { limit: { ...ENDLESS_LOOP, evidence: error.message } }
+    : { cause: `the error "${error.message}"` };

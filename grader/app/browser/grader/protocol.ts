@@ -1,0 +1,31 @@
+/** The messages between a page and the grader in a Web Worker. */
+import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
+import type { WorkerAnswer, WorkerJob } from '../../../runners/simulation/jobs.ts';
+import type { CALLS } from './calls.ts';
+
+export interface Submission {
+  /** The slug of a simulated lab. */
+  readonly lab: string;
+  /** It must have been bundled with the target `browser`. */
+  readonly loaded: LoadedBundle;
+}
+
+export type CallName = keyof typeof CALLS;
+export type ArgumentOf<Name extends CallName> = Parameters<(typeof CALLS)[Name]>[1];
+export type ResultOf<Name extends CallName> = Awaited<ReturnType<(typeof CALLS)[Name]>>;
+
+/** A worker handles one request after another, and ends each with the message `idle`. */
+export type WorkerRequest =
+  | { readonly type: 'open'; readonly submission: Submission }
+  | { readonly type: 'call'; readonly name: CallName; readonly argument: unknown }
+  | WorkerJob;
+
+export type WorkerMessage =
+  | { readonly type: 'answer'; readonly answer: WorkerAnswer }
+  /** The worker is still making progress. */
+  | { readonly type: 'heartbeat' }
+  | { readonly type: 'idle'; readonly outcome: Outcome };
+
+export type Outcome =
+  | { readonly kind: 'returned'; readonly value: unknown }
+  | { readonly kind: 'threw'; readonly message: string };

@@ -1,0 +1,98 @@
+/**
+ * The page's side of one Web Worker with one submission. A worker that is closed while idle serves
+ * the next connection, because a new one must load and warm up the grader.
+ */
+import type { WorkerAnswer } from '../../../runners/simulation/jobs.ts';
+import type { Submission, WorkerMessage, WorkerRequest } from './protocol.ts';
+
+/**
+ * A worker ends an endless loop itself, unless it is stuck in a built-in such as a regular
+ * expression. Its silence is counted in polls, so that the time in a suspended tab does not count.
+ */
+const POLL_INTERVAL_MS = 1000;
+const SILENT_POLLS_MAX = 20;
+
+/** The worker has stopped answering, and was ended. */
+export class WorkerHung extends Error {
+  constructor() {
+    super('a run did not return, not even when it was cut off, and its worker was ended');
+  }
+}
+
+interface PendingRequest {
+  readonly resolve: (value: unknown) => void;
+  readonly reject: (error: Error) => void;
+}
+
+const idleWorkers: Worker[] = [];
+
+export class WorkerConnection {
+  /** Resolves when the worker has loaded the lab. */
+  readonly opened: Promise<unknown>;
+  readonly #worker: Worker;
+  readonly #pending: PendingRequest[] = [];
+  readonly #timer: ReturnType<typeof setInterval>;
+  #isOpen = false;
+  #silentPolls = 0;
+  #endedBy: Error | undefined;
+
+  constructor(submission: Submission, onAnswer?: (answer: WorkerAnswer) => void) {
+    this.#worker =
+      idleWorkers.pop() ?? new Worker(new URL('worker.js', import.meta.url), { type: 'module' });
+    this.#worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {
+      this.#silentPolls = 0;
+      if (data.type === 'answer') onAnswer?.(data.answer);
+      if (data.type !== 'idle') return;
+      const request = this.#pending.shift();
+      if (data.outcome.kind === 'returned') request?.resolve(data.outcome.value);
+      else request?.reject(new Error(data.outcome.message));
+    };
+    this.#worker.onerror = ({ message }) =>
+      this.#terminate(new Error(message || 'the grader could not be loaded'));
+    this.#timer = setInterval(() => this.#poll(), POLL_INTERVAL_MS);
+    this.opened = this.request({ type: 'open', submission }).then(() => {
+      this.#isOpen = true;
+    });
+    this.opened.catch((error) => this.#terminate(error));
+  }
+
+  /** Rejects if the request throws, or if the connection ends before it is done. */
+  request(request: WorkerRequest): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      if (this.#endedBy !== undefined) throw this.#endedBy;
+      this.#worker.postMessage(request);
+      this.#pending.push({ resolve, reject });
+    });
+  }
+
+  /** Stops the work in progress at once. */
+  close(): void {
+    if (this.#endedBy !== undefined) return;
+    const reason = new DOMException('the run was cancelled', 'AbortError');
+    if (this.#pending.length > 0) this.#terminate(reason);
+    else {
+      this.#end(reason);
+      idleWorkers.push(this.#worker);
+    }
+  }
+
+  /** Opening is not limited, because it waits for the network. */
+  #poll(): void {
+    if (!this.#isOpen || this.#pending.length === 0) return;
+    if (++this.#silentPolls > SILENT_POLLS_MAX) this.#terminate(new WorkerHung());
+  }
+
+  #terminate(reason: Error): void {
+    if (this.#endedBy !== undefined) return;
+    this.#worker.terminate();
+    this.#end(reason);
+  }
+
+  #end(reason: Error): void {
+    this.#endedBy = reason;
+    clearInterval(this.#timer);
+    this.#worker.onmessage = null;
+    this.#worker.onerror = null;
+    for (const { reject } of this.#pending.splice(0)) reject(reason);
+  }
+}

@@ -1,0 +1,62 @@
+/**
+ * The grader in a Web Worker. It does the same jobs as a worker process, with realms that are scopes.
+ * These freeze the worker's built-ins, so it must host nothing else, such as a compiler.
+ */
+import { ScopeRealms } from '../../../realm/scope/scope-realms.ts';
+import type { Engine } from '../../../runners/simulation/engine.ts';
+import { performJob, WorkerSession } from '../../../runners/simulation/jobs.ts';
+import { SimulationSession } from '../../../runners/simulation/session.ts';
+import { CALLS } from './calls.ts';
+import { loadLab } from './labs.ts';
+import type { Outcome, Submission, WorkerMessage, WorkerRequest } from './protocol.ts';
+
+/** The script that sets up a realm. `bundle-grader.ts` defines it. */
+declare const BOOT_SCRIPT: string;
+
+/** The time for which one event may compute, at first and for a second opinion. */
+const EVENT_MS = { usual: 500, patient: 3000 };
+const HEARTBEAT_INTERVAL_MS = 500;
+
+const post = (message: WorkerMessage) => postMessage(message);
+
+let session: WorkerSession | undefined;
+let heartbeatAtMs = 0;
+
+function onProgress(): void {
+  if (performance.now() - heartbeatAtMs < HEARTBEAT_INTERVAL_MS) return;
+  heartbeatAtMs = performance.now();
+  post({ type: 'heartbeat' });
+}
+
+async function open({ lab: slug, loaded }: Submission): Promise<void> {
+  session?.close();
+  const lab = await loadLab(slug);
+  session = new WorkerSession(async ({ isPatient }) => {
+    const eventMs = isPatient ? EVENT_MS.patient : EVENT_MS.usual;
+    const engine: Engine = {
+      createRealms: (bundle, { bootCode }) =>
+        new ScopeRealms({ bundle, bootCode, eventMs, onProgress }),
+    };
+    return new SimulationSession({ lab, loaded, bootCode: BOOT_SCRIPT, engine });
+  });
+}
+
+async function perform(request: WorkerRequest): Promise<unknown> {
+  if (request.type === 'open') return open(request.submission);
+  if (session === undefined) throw new Error('no lab is open');
+  // A call gets no second opinion, so it has the long limit at once.
+  if (request.type === 'call')
+    return CALLS[request.name](await session.get({ isPatient: true }), request.argument as never);
+  return performJob(request, await session.get(request), (answer) =>
+    post({ type: 'answer', answer }),
+  );
+}
+
+let last = Promise.resolve();
+addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
+  const end = (outcome: Outcome) => post({ type: 'idle', outcome });
+  last = last
+    .then(() => perform(data))
+    .then((value) => end({ kind: 'returned', value }))
+    .catch((error: Error) => end({ kind: 'threw', message: error.message }));
+});

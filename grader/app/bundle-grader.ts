@@ -1,0 +1,85 @@
+/**
+ * Bundles the grader and some labs for a browser. The page's client, the Web Worker and each lab are
+ * modules that share chunks, so the grader is downloaded once and a lab only when it is run.
+ */
+import { basename, join } from 'node:path';
+import { type BuildFailure, build, type Metafile, type Plugin } from 'esbuild';
+import { LabLoadError } from '../lab/load-error.ts';
+import { ROOT } from '../os/root.ts';
+import { bootScript } from '../runners/simulation/open.ts';
+import { GRADER_FOLDER, labModuleOf } from './grader-files.ts';
+
+const SOURCES = join(ROOT, 'grader', 'app', 'browser', 'grader');
+
+/**
+ * `labs` has the absolute path of each `lab.ts` by slug, and must include the labs that these use.
+ * Returns the contents of each file, by its path beside `index.html`.
+ *
+ * @throws {LabLoadError} if a lab does not compile, or needs a module of Node
+ */
+export async function bundleGrader(
+  labs: ReadonlyMap<string, string>,
+): Promise<Map<string, Buffer>> {
+  const labEntries = [...labs].map(([slug, path]) => [labModuleOf(slug), path]);
+  const { outputFiles, metafile } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: {
+      client: join(SOURCES, 'client.ts'),
+      worker: join(SOURCES, 'worker.ts'),
+      ...Object.fromEntries(labEntries),
+    },
+    outdir: GRADER_FOLDER,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    target: 'es2023',
+    minify: true,
+    define: { BOOT_SCRIPT: JSON.stringify(await bootScript()) },
+    alias: {
+      faultlab: join(ROOT, 'grader', 'index.ts'),
+      'faultlab/node': join(ROOT, 'grader', 'node.ts'),
+    },
+    plugins: [withoutNode],
+    write: false,
+    metafile: true,
+    logLevel: 'silent',
+  }).catch((error: BuildFailure) => {
+    if (!Array.isArray(error.errors)) throw error;
+    const lines = error.errors.map(({ text, location }) => `${location?.file ?? 'a lab'}: ${text}`);
+    throw new LabLoadError(lines.join('\n'));
+  });
+  assertRunsInBrowser(metafile);
+  return new Map(
+    outputFiles.map(({ path, contents }) => [
+      `${GRADER_FOLDER}/${basename(path)}`,
+      Buffer.from(contents),
+    ]),
+  );
+}
+
+/**
+ * The public API also reaches the code for real servers, which a simulated lab never calls. Such
+ * imports are left out, and disappear with the code that is not used.
+ */
+const withoutNode: Plugin = {
+  name: 'without-node',
+  setup(plugin) {
+    plugin.onResolve({ filter: /^node:|^\.\/systems\/.*\/system\.ts$/ }, ({ path }) => {
+      return { path, external: true, sideEffects: false };
+    });
+  },
+};
+
+function assertRunsInBrowser({ inputs, outputs }: Metafile): void {
+  const problems = Object.values(outputs).flatMap((output) => {
+    const needed = output.imports
+      .map(({ path }) => path)
+      .filter((path) => path.startsWith('node:'));
+    return Object.keys(output.inputs).flatMap((file) =>
+      (inputs[file]?.imports ?? [])
+        .filter(({ path }) => needed.includes(path))
+        .map(({ path }) => `${file}: it imports ${path}, which does not exist in a browser`),
+    );
+  });
+  if (problems.length > 0) throw new LabLoadError(problems.join('\n'));
+}

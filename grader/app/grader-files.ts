@@ -1,0 +1,6 @@
+/** The names of the files that `bundle-grader.ts` writes, and that pages and workers load. */
+
+export const GRADER_FOLDER = 'grader';
+
+/** Without the ending. */
+export const labModuleOf = (slug: string) => `lab-${slug}`;

@@ -1,0 +1,42 @@
+/** A plain static host on 127.0.0.1, for tests of pages. Like GitHub Pages, it sets no special headers. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { extname } from 'node:path';
+
+/** A site must work below any path. */
+const PREFIX = '/course/';
+
+const CONTENT_TYPES: Readonly<Record<string, string>> = {
+  '.html': 'text/html',
+  '.js': 'text/javascript',
+  '.css': 'text/css',
+  '.json': 'application/json',
+  '.svg': 'image/svg+xml',
+  '.wasm': 'application/wasm',
+};
+
+export interface StaticHost {
+  /** The address of `index.html`. */
+  readonly url: string;
+  /** The paths of the files that were served, in order. */
+  readonly served: string[];
+  close(): void;
+}
+
+export async function hostFiles(files: ReadonlyMap<string, Buffer>): Promise<StaticHost> {
+  const served: string[] = [];
+  const server = createServer(({ url = '' }, response) => {
+    const path = url.startsWith(PREFIX) ? url.slice(PREFIX.length) || 'index.html' : '';
+    const contents = files.get(path);
+    if (contents !== undefined) served.push(path);
+    const type = CONTENT_TYPES[extname(path)] ?? 'application/octet-stream';
+    response.writeHead(contents ? 200 : 404, { 'content-type': type }).end(contents);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${PREFIX}`,
+    served,
+    close: () => server.close().closeAllConnections(),
+  };
+}
