@@ -135,5 +135,17 @@ export type { Draw } from './sim/prng.ts';
 export type { SwarmStep } from './swarm/steps.ts';
 export { type SwarmOptions, swarm } from './swarm/swarm.ts';
 export type { Diagnosis, FailedRun, TimelineEntry } from './trace/diagnosis.ts';
-export type { Grid, GridCell, GridRow, StatePicture } from './trace/state-picture.ts';
+export type {
+  Bar,
+  BarRow,
+  Bars,
+  Grid,
+  GridCell,
+  GridRow,
+  Picture,
+  Ring,
+  RingRow,
+  Shape,
+  StatePicture,
+} from './trace/state-picture.ts';
 export type { TraceRecord } from './trace/trace.ts';

@@ -216,9 +216,10 @@ export class SimProcess implements HostFunctions, HostedNode {
   invoke(method: string, args: readonly unknown[]): unknown {
     if (!this.isUp || this.isPaused) return undefined;
     // Calls without arguments are not traced: scenarios use them to poll after every event.
-    if (args.length > 0) this.#traceCall(method, args);
+    const event = args.length > 0 ? this.#traceCall(method, args) : undefined;
     const previous = this.#enter();
     const result = this.realm.api.invoke(method, JSON.stringify(args));
+    if (event !== undefined) event.returned = result;
     this.#leave(previous);
     return result;
   }
@@ -233,10 +234,16 @@ export class SimProcess implements HostFunctions, HostedNode {
     this.#leave(previous);
   }
 
-  #traceCall(method: string, args: readonly unknown[], call?: number): void {
-    if (!this.#environment.keepsTrace) return;
+  #traceCall(
+    method: string,
+    args: readonly unknown[],
+    call?: number,
+  ): { returned?: unknown } | undefined {
+    if (!this.#environment.keepsTrace) return undefined;
     this.cause = this.#environment.traceLength;
-    this.#environment.recordUnhashed({ kind: 'call', called: { method, args }, call }, this);
+    const event = { kind: 'call', called: { method, args }, call, returned: undefined } as const;
+    this.#environment.recordUnhashed(event, this);
+    return event;
   }
 
   inspect(mayReuseCopy = false): unknown {

@@ -11,6 +11,7 @@ import type { SeedResult } from '../results/report.ts';
 import { isClient } from '../sim/names.ts';
 import { type Draw, SeededRandom } from '../sim/prng.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
+import { isNumbered } from '../trace/event.ts';
 import type { TraceRecord } from '../trace/trace.ts';
 import { VectorClocks } from './causality.ts';
 
@@ -31,9 +32,6 @@ interface TracedRun {
   readonly names: readonly NodeId[];
   readonly trace: readonly TraceRecord[];
 }
-
-/** These records get no number: state changes, and notes on what shrinking has disabled. */
-const UNNUMBERED_KINDS = new Set(['change', 'calm']);
 
 export class RecordedRun implements RunRecord {
   readonly scenario: Scenario;
@@ -66,8 +64,7 @@ export class RecordedRun implements RunRecord {
     const events: RunEvent[] = [];
     const numbers: number[] = [];
     for (const record of run.trace) {
-      if (!UNNUMBERED_KINDS.has(record.kind))
-        events.push(new NumberedEvent(events.length + 1, record));
+      if (isNumbered(record.kind)) events.push(new NumberedEvent(events.length + 1, record));
       numbers.push(events.length);
     }
     this.events = events;

@@ -1,7 +1,7 @@
 /** A sample run with one of everything that the viewer draws, for its tests. */
 import type { TraceLine } from '../grading/replay.ts';
 import type { FaultCall, TraceEvent } from '../trace/event.ts';
-import type { StatePicture } from '../trace/state-picture.ts';
+import type { Grid, StatePicture } from '../trace/state-picture.ts';
 import { TraceRecord } from '../trace/trace.ts';
 import type { RunPageOptions } from '../viewer/run/page.ts';
 
@@ -119,7 +119,7 @@ export function samplePage(): RunPageOptions {
 }
 
 /** A state picture of which nodes are up. The text of a node that is down looks like markup. */
-export function samplePicture(): StatePicture {
+export function samplePicture(): StatePicture<Grid> {
   const texts = new Map<string, string>();
   return {
     update({ node = '', facts: { kind } }) {

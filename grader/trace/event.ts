@@ -106,6 +106,8 @@ type EventVariant =
       readonly kind: 'call';
       readonly call?: number;
       readonly called: { readonly method: string; readonly args: readonly unknown[] };
+      /** The result of a synchronous call, which has no `return` event. It is set afterwards. */
+      returned?: unknown;
     }
   | ({
       readonly kind: 'return';
@@ -133,3 +135,6 @@ type WithAllFields<Event, Field extends PropertyKey> = Event extends unknown
 export type TraceEvent = WithAllFields<EventVariant, FieldOf<EventVariant>>;
 
 export type EventKind = TraceEvent['kind'];
+
+/** Questions refer to events by number. State changes and notes on shrinking get none. */
+export const isNumbered = (kind: EventKind): boolean => kind !== 'change' && kind !== 'calm';

@@ -7,6 +7,7 @@ import { invariants } from './checks/invariants.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { legend } from './feedback/legend.ts';
+import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { server } from './scenarios/a-server.ts';
 import { network } from './scenarios/b-network.ts';
@@ -35,6 +36,7 @@ export default defineLab({
   benchmark,
   randomize: { names: ['c'], clocksApartMs: 60_000 },
   diagnose,
+  statePicture,
   clauses,
   envelope,
   invariants,

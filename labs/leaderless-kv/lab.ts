@@ -6,6 +6,7 @@ import { envelope } from './checks/envelope.ts';
 import { trackParticipation } from './checks/invariants.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { ring } from './scenarios/a-ring.ts';
 import { quorums } from './scenarios/b-quorums.ts';
@@ -26,6 +27,7 @@ export default defineLab({
   methods: ['get', 'put', 'inspect', 'preferenceLists'],
   randomize: { names: ['n'], clocksApartMs: 1000 },
   diagnose,
+  statePicture,
   hours: '18–25',
   benchmark,
   explain,

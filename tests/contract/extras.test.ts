@@ -13,7 +13,7 @@ import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
-import type { StatePicture } from '../../grader/trace/state-picture.ts';
+import { type StatePicture, shapesOf } from '../../grader/trace/state-picture.ts';
 import { LONG } from './messages.ts';
 
 const labs = (await Promise.all(course.map(({ load }) => load()))).filter(isSimulated);
@@ -40,9 +40,12 @@ describe.each(labs)('$slug', (lab) => {
         const { trace } = await replay({ ...reference, scenario: id, seed: 1 });
         const picture = lab.statePicture?.();
         for (const record of trace) picture?.update(record);
-        const { columns = [], rows = [] } = picture?.draw() ?? {};
-        expect(rows.filter(({ cells }) => cells.length > columns.length)).toEqual([]);
-        rowCounts.push(rows.filter(({ cells }) => cells.some((cell) => cell !== null)).length);
+        for (const shape of shapesOf(picture?.draw())) {
+          const cells = shape.rows.map((row) => ('bars' in row ? row.bars : row.cells));
+          if ('columns' in shape)
+            expect(cells.filter(({ length }) => length > shape.columns.length)).toEqual([]);
+          rowCounts.push(cells.filter((row) => row.some((cell) => cell !== null)).length);
+        }
       }
       expect(Math.max(...rowCounts)).toBeGreaterThan(0);
     });
@@ -89,7 +92,9 @@ test.each(['raft', 'replicated-kv'])(
           applied.set(`${record.node} ${index}`, term ?? epoch);
         }
         if (!picture.update(record) || record.kind !== 'change') continue;
-        const { columns, rows } = picture.draw();
+        const grid = picture.draw();
+        if (!('columns' in grid)) throw new Error(`the picture of ${slug} is no grid`);
+        const { columns, rows } = grid;
         for (const [i, cell] of rows.find(({ label }) => label === record.node)?.cells.entries() ??
           []) {
           const term = applied.get(`${record.node} ${columns[i]}`);

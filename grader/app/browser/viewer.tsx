@@ -1,7 +1,7 @@
 /** The parts of `viewer/` as components. They draw into their element themselves, without Preact. */
 import '../../viewer/run/browser/page.css';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { Grid } from '../../trace/state-picture.ts';
+import type { Picture } from '../../trace/state-picture.ts';
 import { showDiagram } from '../../viewer/run/browser/diagram-view.ts';
 import { type RunViewOptions, showRun } from '../../viewer/run/browser/run-view.ts';
 import { StatePictureView } from '../../viewer/run/browser/state-picture.ts';
@@ -35,7 +35,7 @@ export function RunDiagram({ data, selected = data.start, onSelect }: RunProps) 
   return <div ref={element} />;
 }
 
-export function StatePicture({ picture }: { readonly picture: Grid | undefined }) {
+export function StatePicture({ picture }: { readonly picture: Picture | undefined }) {
   const view = useMemo(() => new StatePictureView(), []);
   useLayoutEffect(() => view.show(picture), [picture]);
   return <Embedded element={view.element} />;

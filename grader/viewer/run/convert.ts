@@ -8,7 +8,7 @@ import type { StatePicture } from '../../trace/state-picture.ts';
 import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
 import { blocksOf } from './close-up.ts';
 import type { PageEvent, PageFinding, PageOperation, RunPageData } from './data.ts';
-import { framesOf } from './frames.ts';
+import { framesOf, type Violation } from './frames.ts';
 
 /** Longer strings are truncated to keep the page small. */
 const TEXT_MAX = 240;
@@ -30,7 +30,7 @@ export function runPageData(options: RunPageOptions): RunPageData {
   const events = eventsOf(trace, nodes);
   const head = { title, lab, scenario, seed, verdict, command };
   const optionalFields = { shrunk, ...(chart && { chart }) };
-  const framesUntil = (violation?: number) =>
+  const framesUntil = (violation?: Violation) =>
     statePicture && framesOf(statePicture, trace, violation);
   if (finding === undefined)
     return {
@@ -50,7 +50,7 @@ export function runPageData(options: RunPageOptions): RunPageData {
     ...head,
     ...optionalFields,
     finding: pageFinding,
-    frames: framesUntil(start),
+    frames: framesUntil({ finding, index: start }),
     nodes,
     events,
     start,

@@ -1,17 +1,17 @@
 /** The data of a run's page. It is plain JSON, small enough to be embedded. */
 
-import type { Chart } from '../../results/report.ts';
+import type { Chart, Verdict } from '../../results/report.ts';
 import type { EventKind } from '../../trace/event.ts';
 import type { Arrival, Envelope } from '../../trace/format.ts';
-import type { Grid, GridRow } from '../../trace/state-picture.ts';
+import type { Shape } from '../../trace/state-picture.ts';
 
 export interface RunPageData {
   readonly title: string;
   readonly lab: string;
   readonly scenario: string;
   readonly seed: number;
-  readonly verdict: string;
-  /** The command that replays the run. */
+  readonly verdict: Verdict;
+  /** The command that replays the run; '' where there is no terminal. */
   readonly command: string;
   /** A description of how the run was shrunk. */
   readonly shrunk?: string;
@@ -52,15 +52,15 @@ export type PageBlock =
       readonly entries: readonly { readonly time: string; readonly text: string }[];
     };
 
-/** The grids of a state picture. A frame holds from its event on, and names its parts by index. */
+/** The states of a picture. A frame holds from its event on, and names its parts by index. */
 export interface PageFrames {
   readonly frames: readonly {
     readonly event: number;
-    readonly head: number;
-    readonly rows: readonly number[];
+    readonly shapes: readonly { readonly head: number; readonly rows: readonly number[] }[];
   }[];
-  readonly heads: readonly Omit<Grid, 'rows'>[];
-  readonly rows: readonly GridRow[];
+  /** Shapes without their rows. */
+  readonly heads: readonly Shape[];
+  readonly rows: readonly Shape['rows'][number][];
 }
 
 export interface PageOperation {

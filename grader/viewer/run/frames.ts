@@ -1,7 +1,8 @@
 /** Draws a lab's state picture after each event that changes it. Equal rows are stored once. */
 import type { TraceLine } from '../../grading/replay.ts';
+import type { Finding } from '../../results/report.ts';
 import { sanitize } from '../../results/sanitize.ts';
-import type { Grid, GridRow, StatePicture } from '../../trace/state-picture.ts';
+import { type Shape, type StatePicture, shapesOf } from '../../trace/state-picture.ts';
 import type { PageFrames } from './data.ts';
 
 /** A long run keeps only so many frames, those up to the violation first. */
@@ -10,22 +11,29 @@ const TEXT_MAX = 80;
 
 interface DrawnFrame {
   readonly event: number;
-  readonly grid: Grid;
+  readonly shapes: readonly Shape[];
 }
 
-/** `violation` is the index at which the page inserts the violation into the trace. */
+export interface Violation {
+  readonly finding: Finding;
+  /** The index at which the page inserts it into the trace. */
+  readonly index: number;
+}
+
 export function framesOf(
   picture: StatePicture,
   trace: readonly TraceLine[],
-  violation = trace.length,
+  violation?: Violation,
 ): PageFrames | undefined {
   const drawn = drawFrames(picture, trace, violation);
-  if (drawn.every(({ grid }) => grid.rows.length === 0)) return undefined;
-  const [heads, rows] = [new Interned<Omit<Grid, 'rows'>>(), new Interned<GridRow>()];
-  const frames = drawn.map(({ event, grid: { rows: gridRows, ...head } }) => ({
-    event: event < violation ? event : event + 1,
-    head: heads.idOf(head),
-    rows: gridRows.map((row) => rows.idOf(row)),
+  if (drawn.every(({ shapes }) => shapes.length === 0)) return undefined;
+  const [heads, rows] = [new Interned<Shape>(), new Interned<PageFrames['rows'][number]>()];
+  const frames = drawn.map(({ event, shapes }) => ({
+    event: violation !== undefined && event >= violation.index ? event + 1 : event,
+    shapes: shapes.map((shape) => ({
+      head: heads.idOf({ ...shape, rows: [] }),
+      rows: shape.rows.map((row) => rows.idOf(row)),
+    })),
   }));
   return { frames, heads: heads.values, rows: rows.values };
 }
@@ -33,17 +41,18 @@ export function framesOf(
 function drawFrames(
   picture: StatePicture,
   trace: readonly TraceLine[],
-  violation: number,
+  violation: Violation | undefined,
 ): DrawnFrame[] {
   const frames: DrawnFrame[] = [];
   try {
+    if (violation !== undefined) picture.focusOn?.(violation.finding);
     for (const [event, record] of trace.entries()) {
-      if (event >= violation && frames.length >= FRAMES_MAX) {
+      if (violation !== undefined && event >= violation.index && frames.length >= FRAMES_MAX) {
         // The page must not go on showing the last frame as if it were current.
-        frames.push({ event, grid: { title: '', caption: '', columns: [], rows: [] } });
+        frames.push({ event, shapes: [] });
         break;
       }
-      if (picture.update(record)) frames.push({ event, grid: picture.draw() });
+      if (picture.update(record)) frames.push({ event, shapes: shapesOf(picture.draw()) });
       if (frames.length > FRAMES_MAX) frames.shift();
     }
     return frames;

@@ -19,6 +19,9 @@ export const paddedTo = (length: number, draw: Draw) => (tag: string) =>
 
 export const tagOf = (text: string) => TAG.exec(text)?.[0] ?? text;
 
+/** All tags in a text, such as a line of a table. */
+export const tagsIn = (text: string): string[] => text.match(/(?:cart|[a-z]+-)\d+/g) ?? [];
+
 /** `jam-4…` for a long text, and `""` for the empty one. */
 export function formatText(text: string): string {
   const short = tagOf(text).slice(0, 40);

@@ -1,74 +1,91 @@
-/** Draws the measurements of a run over time: one curve each, and a vertical line for each mark. */
+/**
+ * Draws the measurements of a run over time: one curve each, and a vertical line for each mark. Only
+ * the curves stretch with the page. Texts are HTML, so they keep their size and their own room.
+ */
 import type { Chart } from '../../../results/report.ts';
 import { appendSvg, createElement } from '../../shared/browser/dom.ts';
 
-const WIDTH_PX = 440;
-const LEFT_PX = 118;
-const ROW_PX = 30;
-const GAP_PX = 8;
-const AXIS_PX = 16;
+/** Marks that are closer than this share of the width get one label. That is 30 px on a phone. */
+const LABEL_SHARE = 0.1;
+const TICKS_MAX = 5;
 
 type Row = Chart['rows'][number];
 
 /** Returns a figure with a legend of its marks below it. */
 export function chartOf(chart: Chart): HTMLElement {
   const { rows, everyMs, marks } = chart;
-  const count = rows[0]?.values.length ?? 0;
-  const untilMs = Math.max(1, count * everyMs);
-  const height = rows.length * (ROW_PX + GAP_PX) + AXIS_PX;
-  const container = createElement('div');
-  const svg = appendSvg(container, 'svg', {
-    viewBox: `0 0 ${WIDTH_PX} ${height}`,
-    width: '100%',
-    role: 'img',
-    'aria-label': `measured: ${rows.map(({ name }) => name).join(', ')}`,
-  });
-  const x = (ms: number) => LEFT_PX + ((WIDTH_PX - LEFT_PX - 8) * ms) / untilMs;
-  for (const { atMs } of marks) {
-    appendSvg(svg, 'line', {
-      x1: x(atMs),
-      x2: x(atMs),
-      y1: 0,
-      y2: height - AXIS_PX,
-      class: 'mark',
+  const untilMs = Math.max(1, (rows[0]?.values.length ?? 0) * everyMs);
+  const axisOf = (labels: readonly { atMs: number; text: string }[]) => {
+    const views = labels.map(({ atMs, text }) => {
+      const view = createElement('span', '', text);
+      view.style.left = `${100 * Math.min(1, atMs / untilMs)}%`;
+      return view;
     });
-  }
-  rows.forEach((row, i) => {
-    const top = i * (ROW_PX + GAP_PX);
-    const max = axisMaxOf(rows, row);
-    appendSvg(svg, 'text', { x: 0, y: top + 12 }, row.name);
-    appendSvg(
-      svg,
-      'text',
-      { x: 0, y: top + 26, class: 'soft' },
-      `0 … ${formatValue(max)} ${row.unit}`,
-    );
-    const y = (value: number) => top + ROW_PX * (1 - Math.min(1, value / max));
-    const points = row.values.map(
-      (value, index) => `${x((index + 1) * everyMs)},${y(value).toFixed(1)}`,
-    );
-    appendSvg(svg, 'line', {
-      x1: LEFT_PX,
-      x2: WIDTH_PX - 8,
-      y1: top + ROW_PX,
-      y2: top + ROW_PX,
-      class: 'base',
-    });
-    appendSvg(svg, 'polyline', { points: points.join(' '), class: 'curve' });
+    return createElement('div', 'measured-axis', ...views);
+  };
+  const legend = marks.map(({ atMs, text }, i) => {
+    const time = createElement('span', '', `${(atMs / 1000).toFixed(1)} s`);
+    return createElement('li', '', createElement('b', '', letter(i)), time, text);
   });
-  marks.forEach(({ atMs }, i) => {
-    appendSvg(svg, 'text', { x: x(atMs), y: height - 4, 'text-anchor': 'middle' }, letter(i));
-  });
-  appendSvg(
-    svg,
-    'text',
-    { x: WIDTH_PX - 8, y: height - 4, 'text-anchor': 'end', class: 'soft' },
-    `${Math.round(untilMs / 1000)} s`,
+  const letters = axisOf(markLabelsOf(marks, untilMs));
+  letters.classList.add('measured-marks');
+  return createElement(
+    'figure',
+    'measured',
+    ...rows.flatMap((row) => curveView(row, chart, untilMs)),
+    ...(marks.length > 0 ? [letters] : []),
+    axisOf(ticksOf(untilMs)),
+    createElement('ul', '', ...legend),
   );
-  const list = createElement('ul');
-  for (const [i, { atMs, text }] of marks.entries())
-    list.append(createElement('li', '', `${letter(i)}  ${(atMs / 1000).toFixed(1)} s  ${text}`));
-  return createElement('figure', 'measured', container, list);
+}
+
+function curveView(row: Row, { rows, everyMs, marks }: Chart, untilMs: number): HTMLElement[] {
+  const max = axisMaxOf(rows, row);
+  const scale = createElement('span', '', `0 – ${formatValue(max)} ${row.unit}`);
+  const plot = createElement('div');
+  const svg = appendSvg(plot, 'svg', {
+    viewBox: '0 0 100 100',
+    preserveAspectRatio: 'none',
+    role: 'img',
+    'aria-label': `${row.name} over time, ending at ${formatValue(row.values.at(-1) ?? 0)} ${row.unit}`,
+  });
+  const x = (ms: number) => (100 * Math.min(1, ms / untilMs)).toFixed(2);
+  const points = row.values
+    .map(
+      (value, i) => `${x((i + 1) * everyMs)},${(100 * (1 - Math.min(1, value / max))).toFixed(1)}`,
+    )
+    .join(' ');
+  appendSvg(svg, 'polygon', { points: `${x(everyMs)},100 ${points} 100,100` });
+  for (const { atMs } of marks)
+    appendSvg(svg, 'line', { x1: x(atMs), x2: x(atMs), y1: 0, y2: 100 });
+  appendSvg(svg, 'polyline', { points });
+  return [createElement('div', 'measured-name', row.name, scale), plot];
+}
+
+/** The letters of the marks, with those that stand close together as one range: `b–d`. */
+function markLabelsOf(marks: Chart['marks'], untilMs: number) {
+  const labels: { atMs: number; first: number; last: number }[] = [];
+  for (const [i, { atMs }] of marks.entries()) {
+    const previous = labels.at(-1);
+    const shownMs = Math.min(atMs, untilMs);
+    if (previous && shownMs - previous.atMs < LABEL_SHARE * untilMs) previous.last = i;
+    else labels.push({ atMs: shownMs, first: i, last: i });
+  }
+  return labels.map(({ atMs, first, last }) => ({
+    atMs,
+    text: first === last ? letter(first) : `${letter(first)}–${letter(last)}`,
+  }));
+}
+
+/** Round times: multiples of 1, 2 or 5 times a power of ten. */
+function ticksOf(untilMs: number) {
+  const power = 10 ** Math.floor(Math.log10(untilMs / TICKS_MAX));
+  const stepMs =
+    power * ([1, 2, 5].find((factor) => untilMs / (factor * power) <= TICKS_MAX) ?? 10);
+  return Array.from({ length: Math.floor(untilMs / stepMs) + 1 }, (_, i) => ({
+    atMs: i * stepMs,
+    text: `${(i * stepMs) / 1000} s`,
+  }));
 }
 
 const letter = (i: number) => String.fromCharCode('a'.charCodeAt(0) + (i % 26));

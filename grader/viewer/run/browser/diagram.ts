@@ -241,7 +241,8 @@ export class Diagram {
     this.#drawTime(group, row, atMs, y);
     if (lane !== undefined) drawSymbol(group, kind, this.#x(lane), y);
     const text = appendSvg(group, 'text', { class: 'what', x: textX, y: y + 4 });
-    let charsLeft = Math.max(16, Math.floor((width - textX) / 6.5));
+    const isBold = FULL_WIDTH_KINDS.has(kind) || core !== undefined;
+    let charsLeft = Math.max(16, Math.floor((width - textX) / (isBold ? 7 : 6.5)));
     for (const [part, partText] of Object.entries(rowTextOf(this.#run, i))) {
       if (charsLeft <= 1 || partText === '') continue;
       const truncated =

@@ -1,4 +1,5 @@
 /** What the reader has chosen to see of a run, and the layout of the diagram that follows from it. */
+import { eventWithNumber } from '../event-numbers.ts';
 import {
   type Arrow,
   arrowsOf,
@@ -38,11 +39,13 @@ export interface Layout {
 }
 
 /**
- * Timers and disk operations are hidden at first, but a run without messages shows its disk. A large
- * cluster shows only the nodes that the finding mentions.
+ * Timers and disk operations are hidden at first, unless one is selected, and a run without messages
+ * shows its disk. A large cluster shows only the nodes that the finding mentions.
  */
-export function initialFilters({ data }: RunModel): Filters {
+export function initialFilters({ data }: RunModel, selected = data.start): Filters {
   const groups = new Set<Group>(['messages', 'clients', 'faults', 'states', 'outputs']);
+  const { kind } = data.events[selected] ?? {};
+  if (kind === 'disk' || kind === 'timer') groups.add(kind === 'disk' ? 'disk' : 'timers');
   if (data.events.every(({ messageId }) => messageId === undefined)) groups.add('disk');
   const mentioned = data.finding?.nodes ?? [];
   const isCrowded = data.nodes.length > NODES_MAX && mentioned.length > 0;
@@ -53,7 +56,11 @@ export function initialFilters({ data }: RunModel): Filters {
 export function layoutOf(run: RunModel, filters: Filters): Layout {
   const { groups, nodes, method, query, showsOnlyMatches } = filters;
   const matches = new Set<number>();
-  if (query !== '')
+  const numbered = /^#\d+$/.test(query)
+    ? eventWithNumber(run.events, Number(query.slice(1)))
+    : undefined;
+  if (numbered !== undefined) matches.add(numbered);
+  else if (query !== '')
     for (const [i, text] of run.texts.entries())
       if (text.toLowerCase().includes(query)) matches.add(i);
   const only = showsOnlyMatches && query !== '' ? matches : undefined;

@@ -10,6 +10,7 @@ import { chartOf } from './chart.ts';
 export function findingView(data: RunPageData, goTo: (event: number) => void): HTMLElement {
   const { finding, verdict, command, shrunk } = data;
   const card = createElement('section', `finding ${verdict}`);
+  card.tabIndex = 0;
   const entry = (label: string, ...value: (string | Node)[]) =>
     card.append(createElement('h2', '', label), createElement('div', 'value', ...value));
   if (finding === undefined) card.append(createElement('p', '', 'No rule was broken in this run.'));
@@ -27,7 +28,7 @@ export function findingView(data: RunPageData, goTo: (event: number) => void): H
   }
   if (data.chart !== undefined) card.append(chartOf(data.chart));
   if (shrunk !== undefined) entry('Shrunk', shrunk);
-  entry('Replay', createElement('code', '', command), copyButton(command));
+  if (command !== '') entry('Replay', createElement('code', '', command), copyButton(command));
   return card;
 }
 
@@ -75,6 +76,8 @@ function copyButton(text: string): HTMLElement {
 
 const WIDTH_PX = 400;
 const LANE_PX = 26;
+const CHAR_PX = 6.7;
+const BAR_MIN_PX = 16;
 const OPERATIONS_MAX = 12;
 
 /** Draws the operations that cannot all be legal: one lane per client, time from left to right. */
@@ -88,8 +91,9 @@ function coreChart(core: readonly PageOperation[], goTo: (event: number) => void
   ];
   times.sort((a, b) => a - b);
   // The axis preserves order but not duration: all instants are evenly spaced.
+  const leftPx = 6 + CHAR_PX * Math.max(...clients.map(({ length }) => length));
   const x = (time: number) =>
-    30 + ((WIDTH_PX - 62) * times.indexOf(time)) / Math.max(1, times.length - 1);
+    leftPx + ((WIDTH_PX - leftPx - 32) * times.indexOf(time)) / Math.max(1, times.length - 1);
   const height = clients.length * LANE_PX + 6;
   const figure = createElement('figure', 'core');
   const svg = appendSvg(figure, 'svg', {
@@ -100,17 +104,21 @@ function coreChart(core: readonly PageOperation[], goTo: (event: number) => void
   for (const [lane, client] of clients.entries()) {
     const y = lane * LANE_PX + LANE_PX / 2 + 3;
     appendSvg(svg, 'text', { x: 0, y: y + 4 }, client);
-    appendSvg(svg, 'line', { class: 'axis', x1: 26, x2: WIDTH_PX, y1: y, y2: y });
+    appendSvg(svg, 'line', { class: 'axis', x1: leftPx - 4, x2: WIDTH_PX, y1: y, y2: y });
   }
+  // A bar has room for its number even if it takes no time, and may push the next one aside.
+  const freeFromX = new Map<string, number>();
   for (const [number, { client, fromMs, toMs, isCulprit }] of visible.entries()) {
     const y = clients.indexOf(client) * LANE_PX + 6;
-    const width = Math.max(14, (toMs === undefined ? WIDTH_PX - 4 : x(toMs)) - x(fromMs));
+    const left = Math.max(x(fromMs), freeFromX.get(client) ?? 0);
+    const width = Math.max(BAR_MIN_PX, (toMs === undefined ? WIDTH_PX - 4 : x(toMs)) - left);
+    freeFromX.set(client, left + (toMs === undefined ? BAR_MIN_PX : width));
     const classes = `bar ${isCulprit ? 'culprit' : ''} ${toMs === undefined ? 'open' : ''}`;
-    appendSvg(svg, 'rect', { class: classes, x: x(fromMs), y, width, height: LANE_PX - 6, rx: 5 });
+    appendSvg(svg, 'rect', { class: classes, x: left, y, width, height: LANE_PX - 6, rx: 5 });
     appendSvg(
       svg,
       'text',
-      { class: 'number', x: x(fromMs) + width / 2, y: y + 14 },
+      { class: 'number', x: left + (toMs === undefined ? BAR_MIN_PX : width) / 2, y: y + 14 },
       String(number + 1),
     );
   }

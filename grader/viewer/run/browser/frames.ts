@@ -1,10 +1,14 @@
 /** Puts the stored frames of a state picture together again. */
-import type { Grid } from '../../../trace/state-picture.ts';
+import type { Shape } from '../../../trace/state-picture.ts';
 import type { PageFrames } from '../data.ts';
 
 /** The state picture after an event. */
-export function pictureAt(stored: PageFrames | undefined, event: number): Grid | undefined {
-  const frame = stored?.frames.findLast((candidate) => candidate.event <= event);
-  const head = stored?.heads[frame?.head ?? -1];
-  return frame && head && { ...head, rows: frame.rows.flatMap((id) => stored?.rows[id] ?? []) };
+export function pictureAt(stored: PageFrames | undefined, event: number): Shape[] {
+  if (stored === undefined) return [];
+  const frame = stored.frames.findLast((candidate) => candidate.event <= event);
+  // Each row was stored with a head of its own kind, which the indices cannot tell the compiler.
+  return (frame?.shapes ?? []).map(
+    ({ head, rows }) =>
+      ({ ...stored.heads[head], rows: rows.map((id) => stored.rows[id]) }) as Shape,
+  );
 }

@@ -61,6 +61,7 @@ export class Minimap {
 
   /** Outlines the visible rows. */
   showViewport([first, last]: readonly [number, number]): void {
+    this.#window.hidden = first <= 0 && last >= this.#rows;
     this.#window.style.top = `${(100 * first) / this.#rows}%`;
     this.#window.style.height = `${(100 * Math.min(last - first, this.#rows)) / this.#rows}%`;
   }

@@ -3,6 +3,7 @@
  */
 import { seconds } from '../../../results/text.ts';
 import { appendSvg, createElement, linkButton } from '../../shared/browser/dom.ts';
+import { numberOfEvent } from '../event-numbers.ts';
 import { LATE_MS } from './model.ts';
 import { prettifyJson, type RunModel } from './run.ts';
 import { drawSymbol } from './symbols.ts';
@@ -14,7 +15,7 @@ const KEYS = [
   ['v', 'where the rule broke'],
   ['r', 'play the run up to that event, or pause'],
   ['p', 'dim what had no part in this event'],
-  ['/', 'search; n and N for the next and the previous hit'],
+  ['/', 'search for a text, or an event such as #12; n and N for the next and the previous hit'],
   ['o', 'only what the search finds'],
   ['m t d', 'messages, timers, disk on or off'],
 ] as const;
@@ -48,8 +49,16 @@ export function eventView(
     const { atMs, lane, kind } = event;
     const node = lane === undefined ? '' : `${run.data.nodes[lane]} `;
     const what = KIND_LABELS[kind] ?? kind;
+    const number = numberOfEvent(run.events, selected);
+    const numberView = createElement('span', 'event-number', number ? `event #${number}` : '');
     parts.push(
-      createElement('h2', '', createElement('time', '', seconds(atMs)), ` ${node}${what}`),
+      createElement(
+        'h2',
+        '',
+        createElement('time', '', seconds(atMs)),
+        ` ${node}${what} `,
+        numberView,
+      ),
     );
     // The violation is not repeated here, because the finding above shows it in full.
     if (kind !== 'fail') parts.push(createElement('pre', '', run.texts[selected] ?? ''));

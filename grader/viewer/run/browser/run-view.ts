@@ -52,7 +52,7 @@ class RunView {
   constructor(element: HTMLElement, data: RunPageData, { selected, onSelect }: RunViewOptions) {
     this.#element = element;
     this.#run = new RunModel(data);
-    this.#filters = initialFilters(this.#run);
+    this.#filters = initialFilters(this.#run, selected);
     this.#layout = layoutOf(this.#run, this.#filters);
     this.#selected = selected ?? data.start;
     this.#onSelect = onSelect;
@@ -191,7 +191,7 @@ class RunView {
   #selectNextMatch(after: number): void {
     const { matches, rows } = this.#layout;
     const hits = [...matches].filter((i) => rows.has(i));
-    const next = hits.find((i) => i > after) ?? hits[0];
+    const next = hits.find((i) => i > after) ?? hits[0] ?? [...matches][0];
     if (next !== undefined) this.#select(next);
   }
 
@@ -216,8 +216,10 @@ function isForOtherControl({ target, ctrlKey, metaKey, altKey }: KeyboardEvent):
   return isInControl || ctrlKey || metaKey || altKey;
 }
 
+const VERDICT_MARKS = { passed: '✓', failed: '✗', undecided: '?' };
+
 function headerView({ verdict, scenario, title, lab, seed }: RunPageData): HTMLElement {
-  const mark = createElement('span', 'verdict', `${verdict === 'passed' ? '✓' : '✗'} ${verdict}`);
+  const mark = createElement('span', 'verdict', `${VERDICT_MARKS[verdict]} ${verdict}`);
   return createElement(
     'header',
     verdict,

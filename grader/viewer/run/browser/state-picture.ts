@@ -1,8 +1,9 @@
-/** Draws a state picture. */
-import type { Grid, GridCell, GridRow } from '../../../trace/state-picture.ts';
+/** Draws a state picture: each of its shapes below its title. */
+import { type Picture, type Shape, shapesOf } from '../../../trace/state-picture.ts';
 import { createElement } from '../../shared/browser/dom.ts';
-
-const COLOURS = 6;
+import { barsView } from './shapes/bars.ts';
+import { gridView } from './shapes/grid.ts';
+import { ringView } from './shapes/ring.ts';
 
 export class StatePictureView {
   readonly element = createElement('section', 'state-picture');
@@ -12,41 +13,15 @@ export class StatePictureView {
     this.element.setAttribute('aria-label', 'state of the protocol');
   }
 
-  show(picture: Grid | undefined): void {
-    if (picture === undefined || picture.rows.length === 0) {
-      this.element.replaceChildren(
-        createElement('p', '', 'No picture of the state at this event.'),
-      );
-      return;
-    }
-    const columns = picture.columns.map((name) => createElement('th', '', name));
-    const table = createElement(
-      'table',
-      '',
-      createElement('tr', '', createElement('td'), createElement('td'), ...columns),
-      ...picture.rows.map(rowView),
-    );
-    const title = createElement(
-      'h2',
-      '',
-      picture.title,
-      createElement('span', '', picture.caption),
-    );
-    this.element.replaceChildren(title, table);
+  show(picture: Picture | undefined): void {
+    const shapes = shapesOf(picture);
+    const nothing = createElement('p', '', 'No picture of the state at this event.');
+    this.element.replaceChildren(...(shapes.length === 0 ? [nothing] : shapes.flatMap(shapeView)));
   }
 }
 
-function rowView({ label, note = '', cells }: GridRow): HTMLElement {
-  const name = createElement('th', '', label);
-  name.scope = 'row';
-  return createElement('tr', '', name, createElement('td', 'note', note), ...cells.map(cellView));
-}
-
-function cellView(cell: GridCell | null): HTMLElement {
-  if (cell === null) return createElement('td');
-  const { text, colour, style, detail } = cell;
-  const view = createElement('td', `cell ${style}`, text);
-  if (colour !== undefined) view.style.setProperty('--term', `var(--term${colour % COLOURS})`);
-  if (detail !== undefined) view.title = detail;
-  return view;
+function shapeView(shape: Shape): HTMLElement[] {
+  const title = createElement('h2', '', shape.title, ' ', createElement('span', '', shape.caption));
+  if (shape.kind === 'ring') return [title, ringView(shape)];
+  return [title, shape.kind === 'bars' ? barsView(shape) : gridView(shape)];
 }

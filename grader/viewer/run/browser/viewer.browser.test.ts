@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
+import { overlapsIn } from '../../../testing/overlaps.ts';
 import { samplePage, samplePicture } from '../../../testing/page.ts';
 import { TraceRecord } from '../../../trace/trace.ts';
 import { buildRunPage, type RunPageOptions } from '../page.ts';
@@ -144,20 +145,8 @@ describe.skipIf(CHROMIUM === undefined)(
 
     test('no two labels of bands overlap', async () => {
       const page = await open(sample, { width: 700 });
-      const labels = await page.locator('.diagram .label text').all();
-      const boxes = (await Promise.all(labels.map((label) => label.boundingBox()))).filter(
-        (box) => box !== null,
-      );
-      expect(boxes.length).toBeGreaterThan(3);
-      // A box includes the halo of its text, which may touch.
-      const overlaps = boxes.flatMap((a, i) =>
-        boxes
-          .slice(0, i)
-          .filter(
-            (b) => a.x + 4 < b.x + b.width && b.x + 4 < a.x + a.width && Math.abs(a.y - b.y) < 11,
-          ),
-      );
-      expect(overlaps).toEqual([]);
+      expect(await count(page, '.diagram .label text')).toBeGreaterThan(3);
+      expect(await overlapsIn(page)).toEqual([]);
     });
 
     test.each([

@@ -1,0 +1,40 @@
+/** Finds texts that a browser has drawn on top of each other. */
+import type { Page } from 'playwright-core';
+
+/**
+ * This runs in the page, and is a string because the types of the DOM are not loaded here. Each line
+ * of a text is one box, cut to what its scrolling ancestors show. A box is higher than its letters,
+ * so boxes may share a few pixels. A dialog or a sticky header is meant to cover what scrolls below it.
+ */
+const FIND_OVERLAPS = `(() => {
+  const boxes = [];
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (walker.nextNode()) {
+    const { data, parentElement } = walker.currentNode;
+    if (data.trim() === '' || !parentElement.checkVisibility({ visibilityProperty: true })) continue;
+    const range = document.createRange();
+    range.selectNode(walker.currentNode);
+    for (let { left, right, top, bottom } of range.getClientRects()) {
+      let layer = null;
+      for (let element = parentElement; element !== null; element = element.parentElement) {
+        const { overflowX, position } = getComputedStyle(element);
+        if ((position === 'sticky' && !element.matches('span')) || element.matches('dialog')) layer ??= element;
+        if (overflowX === 'visible') continue;
+        const clip = element.getBoundingClientRect();
+        [left, right] = [Math.max(left, clip.left), Math.min(right, clip.right)];
+        [top, bottom] = [Math.max(top, clip.top), Math.min(bottom, clip.bottom)];
+      }
+      if (left < right && top < bottom) boxes.push({ node: walker.currentNode, text: data.trim(), layer, left, right, top, bottom });
+    }
+  }
+  const overlap = (a, b) =>
+    a.node !== b.node &&
+    a.layer === b.layer &&
+    Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
+    Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 3;
+  return boxes.flatMap((a, i) =>
+    boxes.slice(0, i).filter((b) => overlap(a, b)).map((b) => b.text + ' | ' + a.text));
+})()`;
+
+/** Returns each pair of overlapping texts on the page as `first | second`. */
+export const overlapsIn = (page: Page): Promise<string[]> => page.evaluate(FIND_OVERLAPS);

@@ -1,0 +1,54 @@
+/** Draws a ring beside the table of its nodes. The circle grows with their number. */
+import type { Ring } from '../../../../trace/state-picture.ts';
+import { appendSvg, createElement } from '../../../shared/browser/dom.ts';
+import { gridView } from './grid.ts';
+
+const NODE_RADIUS_PX = 14;
+const RADIUS_MIN_PX = 58;
+/** So many characters fit into a node, and into the middle of the ring. The table has them all. */
+const NODE_CHARS_MAX = 3;
+const ORIGIN_CHARS_MAX = 11;
+
+export function ringView({ origin, ownerCount, rows }: Ring): HTMLElement {
+  // The origin takes one place on the circle, and each node another.
+  const placeCount = rows.length + 1;
+  const radius = Math.max(
+    RADIUS_MIN_PX,
+    (NODE_RADIUS_PX + 3) / Math.sin(Math.PI / Math.max(2, placeCount)),
+  );
+  const half = radius + NODE_RADIUS_PX + 2;
+  const pointAt = (place: number) => {
+    const angle = (2 * Math.PI * place) / placeCount;
+    return { x: radius * Math.sin(angle), y: -radius * Math.cos(angle) };
+  };
+  const view = createElement('div', 'ring-shape');
+  const owners = rows.slice(0, ownerCount).map(({ label }) => label);
+  const svg = appendSvg(view, 'svg', {
+    viewBox: `${-half} ${-half} ${2 * half} ${2 * half}`,
+    width: 2 * half,
+    role: 'img',
+    'aria-label': `a ring on which ${owners.join(', ')} follow ${origin}`,
+  });
+  appendSvg(svg, 'circle', { class: 'ring-track', r: radius });
+  const end = pointAt(owners.length);
+  const isLong = 2 * owners.length > placeCount ? 1 : 0;
+  const arc = `M0 ${-radius}A${radius} ${radius} 0 ${isLong} 1 ${end.x} ${end.y}`;
+  appendSvg(svg, 'path', { class: 'ring-owned', d: arc });
+  appendSvg(svg, 'path', {
+    class: 'ring-origin',
+    d: `M0 ${-radius - 7}l7 7l-7 7l-7 -7zM0 ${-radius}V-12`,
+  });
+  appendSvg(svg, 'text', { y: 4 }, cut(origin, ORIGIN_CHARS_MAX));
+  for (const [i, { label, isDown }] of rows.entries()) {
+    const { x, y } = pointAt(i + 1);
+    const classes = ['ring-node', i < ownerCount ? 'is-owner' : '', isDown ? 'is-down' : ''];
+    const node = appendSvg(svg, 'g', { class: classes.join(' ') });
+    appendSvg(node, 'circle', { cx: x, cy: y, r: NODE_RADIUS_PX });
+    appendSvg(node, 'text', { x, y: y + 4 }, cut(label, NODE_CHARS_MAX));
+  }
+  view.append(gridView({ columns: [], rows }));
+  return view;
+}
+
+const cut = (text: string, length: number) =>
+  text.length > length ? `${text.slice(0, length - 1)}…` : text;

@@ -1,0 +1,28 @@
+/** The last calls and their attempts, for the page of a run. */
+import type { StatePicture } from 'faultlab';
+import { formatValue } from '../../kit/calls.ts';
+import { callsPicture } from '../../kit/calls-picture.ts';
+
+const VALUE_CHARS_MAX = 14;
+
+export const statePicture = (): StatePicture =>
+  callsPicture({
+    formatCall: ({ method, args }) => `${method}(${args.map(formatShortly).join(', ')})`,
+    formatResult,
+  });
+
+function formatShortly(value: unknown): string {
+  const text = formatValue(value);
+  return text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX - 1)}…` : text;
+}
+
+/** `"a" v2`, `ok v3`, or the name of an error. A submission may answer anything. */
+function formatResult(result: unknown): string {
+  if (result === undefined) return 'done';
+  const { ok, value, version, error }: Record<string, unknown> = Object(result);
+  if (ok === false && typeof error === 'string')
+    return error === 'maybe' ? error : `${error} error`;
+  if (ok !== true) return formatShortly(result);
+  const what = value === undefined ? 'ok' : formatShortly(value);
+  return version === undefined ? what : `${what} v${formatShortly(version)}`;
+}
