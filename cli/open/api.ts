@@ -28,7 +28,7 @@ export function createApi(ui: Ui, root: string): Hono {
   const api = new Hono();
   const quizzes = new Quizzes(root);
   const labOf = (c: Context) => findLab(c.req.param('lab') ?? '').load();
-  api.use(bodyLimit({ maxSize: BODY_BYTES_MAX }));
+  api.use(bodyLimit({ maxSize: BODY_BYTES_MAX, onError: rejectLargeBody }));
   api.onError((error, c) => c.text(describeError(ui, error), isUsersError(error) ? 400 : 500));
 
   api.get('/command', (c) => c.json(ui.command));
@@ -93,6 +93,13 @@ export async function bodyOf<Body>(c: Context, schema: z.ZodType<Body>): Promise
   const [issue] = error.issues;
   const what = `${issue?.path.join('.') || 'the request'} is not valid: ${issue?.message}`;
   throw new UsageError({ what, todo: 'correct it, or reload the page' });
+}
+
+function rejectLargeBody(): never {
+  throw new UsageError({
+    what: `the request has more than ${BODY_BYTES_MAX} bytes`,
+    todo: 'send less',
+  });
 }
 
 const whenAborted = (signal: AbortSignal) =>

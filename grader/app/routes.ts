@@ -21,6 +21,8 @@ export interface RunRoute {
   readonly page: 'run';
   readonly lab: string;
   readonly run: RunChoice;
+  /** The number of the event to open at, as questions name it. */
+  readonly eventNumber?: number | undefined;
   /** The virtual time to open at. @default where the rule broke */
   readonly atMs?: number | undefined;
 }
@@ -34,7 +36,11 @@ export function hrefOf(route: Route): string {
     case 'lab':
       return withQuery(`#/labs/${route.lab}`, { section: route.section });
     case 'run':
-      return withQuery(`#/labs/${route.lab}/run`, { ...queryOf(route.run), at: route.atMs });
+      return withQuery(`#/labs/${route.lab}/run`, {
+        ...queryOf(route.run),
+        at: route.atMs,
+        number: route.eventNumber,
+      });
     case 'steer':
       return withQuery(`#/labs/${route.lab}/steer`, { ...queryOf(route.run), event: route.event });
   }
@@ -55,7 +61,15 @@ export function routeOf(fragment: string): Route | undefined {
   const seed = countIn(query, 'seed') ?? 1;
   const run = scenario === null ? undefined : { scenario, seed, isShrunk: query.has('shrunk') };
   if (page === 'steer') return { page, lab, run, event: countIn(query, 'event') };
-  return run && { page: 'run', lab, run, atMs: countIn(query, 'at') };
+  return (
+    run && {
+      page: 'run',
+      lab,
+      run,
+      atMs: countIn(query, 'at'),
+      eventNumber: countIn(query, 'number'),
+    }
+  );
 }
 
 type Query = Readonly<Record<string, string | number | undefined>>;

@@ -17,12 +17,29 @@ const CHAPTERS = {
   authors: 'For authors',
 };
 
+/** These pages lead their chapter. The others follow in the order of their names. */
+const FIRST_PAGES = [
+  'getting-started',
+  'browser',
+  'syllabus',
+  'concepts',
+  'debugging',
+  'first-lab',
+];
+
+function rankOf({ path }: { readonly path: string }): number {
+  const rank = FIRST_PAGES.findIndex((name) => path.endsWith(`/${name}.md`));
+  return rank < 0 ? FIRST_PAGES.length : rank;
+}
+
 export function DocumentPage({ route }: { readonly route: DocumentRoute }) {
   const { manual } = useApp().course;
   const chapters = Object.entries(CHAPTERS)
     .map(([folder, heading]) => ({
       heading,
-      pages: manual.filter(({ path }) => path.startsWith(`docs/${folder}/`)),
+      pages: manual
+        .filter(({ path }) => path.startsWith(`docs/${folder}/`))
+        .sort((a, b) => rankOf(a) - rankOf(b)),
     }))
     .filter(({ pages }) => pages.length > 0);
   return (

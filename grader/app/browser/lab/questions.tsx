@@ -80,11 +80,21 @@ function Question({ lab, question, onAnswer }: QuestionProps) {
     perform(() => onAnswer(input).finally(() => setChecking(false)));
   };
   const run = { scenario, seed, isShrunk: false };
+  const withEventLinks = (words: string) =>
+    words
+      .split(/(?<![\w"])#(\d+)\b/)
+      .map((part, i) =>
+        i % 2 === 0 ? (
+          part
+        ) : (
+          <a href={hrefOf({ page: 'run', lab, run, eventNumber: Number(part) })}>#{part}</a>
+        ),
+      );
   return (
     <form class="quiz-question" onSubmit={submit}>
       <Mark kind={MARKS[verdict]} label={verdict} />
       <fieldset>
-        <legend>{text}</legend>
+        <legend>{withEventLinks(text)}</legend>
         {options.map(({ key, text: option }) => (
           <label key={key}>
             <input
@@ -114,7 +124,7 @@ function Question({ lab, question, onAnswer }: QuestionProps) {
           </button>
           <a href={hrefOf({ page: 'run', lab, run, atMs: fromMs })}>View the run of {scenario}</a>
         </div>
-        <p role="status">{describeVerdict(question)}</p>
+        <p role="status">{withEventLinks(describeVerdict(question))}</p>
         <ErrorNotice message={error} />
       </fieldset>
     </form>

@@ -1,4 +1,5 @@
 /** The pane beside the handout: the points, the button that tests, and scenarios or questions. */
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { plural } from '../../../results/text.ts';
 import type { LabContent, LabSummary } from '../../course.ts';
@@ -37,16 +38,7 @@ export function Results({ lab, content, session, isConnected, onLocate }: Result
       : undefined;
   return (
     <>
-      <Toolbar lab={lab} session={session} />
-      <div class="results-body">
-        <ErrorNotice message={error} />
-        <Clusters lab={lab} />
-        {problems.length > 0 ? (
-          <BuildProblems problems={problems} onLocate={onLocate} />
-        ) : (
-          <TypeErrors errors={outcome?.typeErrors ?? []} />
-        )}
-        <Finished lab={lab} session={session} />
+      <Toolbar lab={lab} session={session}>
         {questions && (
           <div class="segments">
             {TABS.map((name) => (
@@ -61,6 +53,16 @@ export function Results({ lab, content, session, isConnected, onLocate }: Result
             ))}
           </div>
         )}
+      </Toolbar>
+      <div class="results-body">
+        <ErrorNotice message={error} />
+        <Clusters lab={lab} />
+        {problems.length > 0 ? (
+          <BuildProblems problems={problems} onLocate={onLocate} />
+        ) : (
+          <TypeErrors errors={outcome?.typeErrors ?? []} />
+        )}
+        <Finished lab={lab} session={session} />
         {questions && tab === 'Questions' ? (
           <Questions lab={lab} service={questions} session={session} />
         ) : (
@@ -73,7 +75,11 @@ export function Results({ lab, content, session, isConnected, onLocate }: Result
 
 type SessionProps = Pick<ResultsProps, 'lab' | 'session'>;
 
-function Toolbar({ lab, session }: SessionProps) {
+function Toolbar({
+  lab,
+  session,
+  children,
+}: SessionProps & { readonly children: ComponentChildren }) {
   const { loadSteering, backend } = useApp();
   const activity = session.activity.value;
   const isBusy = activity.kind === 'testing' || activity.kind === 'shrinking';
@@ -94,16 +100,17 @@ function Toolbar({ lab, session }: SessionProps) {
           : `${plural(results.filter(({ verdict }) => verdict === 'passed').length, 'scenario')} passed`;
   return (
     <div class="results-toolbar">
-      <div>
+      <div class="score">
         <h2>
           {results.length === 0 ? '–' : earned}
           <span class="muted"> / {sum(lab.parts.map(({ points }) => points))} points</span>
         </h2>
-        <p class="muted">
+        <p class="muted" title={backend.watch && `each save in work/${lab.slug}/ is tested`}>
           <span role="status">{describeActivity(activity) ?? summary}</span>
-          {backend.watch && !isBusy && <> · watching work/{lab.slug}/</>}
+          {backend.watch && !isBusy && ' · watching'}
         </p>
       </div>
+      {children}
       {loadSteering && lab.kind === 'simulation' && (
         <a class="button" href={hrefOf({ page: 'steer', lab: lab.slug })}>
           Steer

@@ -1,6 +1,7 @@
 /** One run of the student's code in the viewer. After each save it is replayed on the new code. */
 import { useState } from 'preact/hooks';
 import type { RunPageData } from '../../../viewer/run/data.ts';
+import { eventWithNumber } from '../../../viewer/run/event-numbers.ts';
 import { hrefOf, type RunRoute } from '../../routes.ts';
 import { useApp } from '../context.ts';
 import { Loaded, useLoading } from '../loading.tsx';
@@ -13,7 +14,7 @@ interface RunPageProps {
 }
 
 export function RunPage({ route, session }: RunPageProps) {
-  const { lab, run, atMs } = route;
+  const { lab, run } = route;
   const { backend, loadSteering } = useApp();
   const loading = useLoading(
     () => Promise.all([import('../viewer.tsx'), backend.replay(lab, run)]),
@@ -31,7 +32,7 @@ export function RunPage({ route, session }: RunPageProps) {
               </div>
             );
           const data = replay.value;
-          const first = atMs === undefined ? data.start : firstEventFrom(data, atMs);
+          const first = firstEventOf(data, route);
           const selected = selection?.data === data ? selection.event : first;
           return (
             <>
@@ -68,8 +69,9 @@ export function RunPage({ route, session }: RunPageProps) {
   );
 }
 
-function firstEventFrom({ events, start }: RunPageData, atMs: number): number {
-  const first = events.findIndex((event) => event.atMs >= atMs);
+function firstEventOf({ events, start }: RunPageData, { eventNumber, atMs }: RunRoute): number {
+  if (eventNumber !== undefined) return eventWithNumber(events, eventNumber) ?? start;
+  const first = atMs === undefined ? -1 : events.findIndex((event) => event.atMs >= atMs);
   return first < 0 ? start : first;
 }
 

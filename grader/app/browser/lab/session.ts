@@ -42,6 +42,8 @@ export class LabSession {
   readonly selected = signal<string | undefined>(undefined);
   readonly #options: SessionOptions;
   #running: AbortController | undefined;
+  /** What the session has selected last. Another selection is the student's, and stays. */
+  #suggested: string | undefined;
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -58,7 +60,7 @@ export class LabSession {
 
   /** Tests the selected scenario if it has failed, and everything unless it still fails. */
   retest(): Promise<void> {
-    const focus = this.results.peek().get(this.selected.peek() ?? '');
+    const focus = this.#focus();
     if (focus === undefined || focus.verdict === 'passed') return this.test();
     return this.#start(async (signal) => {
       const { verdict } = await this.#grade(focus.id, signal);
@@ -87,10 +89,15 @@ export class LabSession {
     const { lab, backend, onTested } = this.#options;
     const revision = this.revision.peek();
     this.activity.value = { kind: 'testing', only, done: 0, total: 0 };
+    this.#suggested = this.selected.peek();
     const onProgress = (progress: GradingProgress) => {
       if (signal.aborted) return;
-      if (progress.type === 'scenario') this.#keep([progress.result], revision);
-      else if (progress.type === 'seeds')
+      if (progress.type === 'scenario') {
+        this.#keep([progress.result], revision);
+        const isFirstFailure =
+          progress.result.verdict === 'failed' && this.#focus()?.verdict !== 'failed';
+        if (only === undefined && isFirstFailure) this.#suggest(progress.result.id);
+      } else if (progress.type === 'seeds')
         this.activity.value = { kind: 'testing', only, done: progress.done, total: progress.total };
       else if (progress.type === 'shrinking')
         this.activity.value = { kind: 'shrinking', scenario: progress.scenario };
@@ -116,9 +123,19 @@ export class LabSession {
       this.results.value = new Map();
       this.wholeReport.value = report;
       const first = (wanted: string) => results.find(({ verdict }) => verdict === wanted);
-      this.selected.value = (first('failed') ?? first('undecided'))?.id;
+      this.#suggest((first('failed') ?? first('undecided'))?.id);
     }
     this.#keep(results, revision);
+  }
+
+  #focus(): KeptResult | undefined {
+    return this.results.peek().get(this.selected.peek() ?? '');
+  }
+
+  #suggest(scenario: string | undefined): void {
+    if (this.selected.peek() !== this.#suggested) return;
+    this.#suggested = scenario;
+    this.selected.value = scenario;
   }
 
   #keep(results: readonly ScenarioResult[], revision: number): void {

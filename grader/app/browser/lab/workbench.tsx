@@ -2,7 +2,7 @@
  * The handout of a lab beside the state of its scenarios, and the editor if there is one. A narrow
  * window shows one of them at a time.
  */
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { CONTENT_PATHS, type LabContent, type LabSummary } from '../../course.ts';
 import { hrefOf, type Route } from '../../routes.ts';
 import { type EditorProps, type SourceLocation, useApp } from '../context.ts';
@@ -32,6 +32,7 @@ export function Workbench(props: WorkbenchProps) {
   const content = useLoading(() => fetchContent<LabContent>(CONTENT_PATHS.lab(lab.slug)), []);
   const [pane, setPane] = useState<Pane>('Handout');
   const [location, setLocation] = useState<SourceLocation>();
+  const element = useRef<HTMLDivElement>(null);
   const hasEditor = loadEditor !== undefined && isRunnable;
   const panes: Pane[] = hasEditor ? ['Handout', 'Code', 'Results'] : ['Handout', 'Results'];
   const onLocate = (place: SourceLocation) => {
@@ -42,9 +43,22 @@ export function Workbench(props: WorkbenchProps) {
     session.retest();
     setPane('Results');
   };
+  const skipHandout = () => {
+    setPane(hasEditor ? 'Code' : 'Results');
+    // In a narrow window the pane must be visible first.
+    requestAnimationFrame(() =>
+      element.current?.querySelector<HTMLElement>('.handout + section')?.focus(),
+    );
+  };
   const layout = hasEditor ? 'editing' : isRunnable ? 'testing' : 'reading';
   return (
-    <div class="page workbench" data-layout={layout} data-pane={pane} inert={route === undefined}>
+    <div
+      ref={element}
+      class="page workbench"
+      data-layout={layout}
+      data-pane={pane}
+      inert={route === undefined}
+    >
       {isRunnable && (
         <div class="pane-switch segments">
           {panes.map((name) => (
@@ -60,20 +74,25 @@ export function Workbench(props: WorkbenchProps) {
         </div>
       )}
       <ScrollPane label="Handout" class="handout reading" isActive={route !== undefined}>
+        {isRunnable && (
+          <button type="button" class="button skip" onClick={skipHandout}>
+            Skip to the {hasEditor ? 'code' : 'results'}
+          </button>
+        )}
         <WithoutTerminal lab={lab} />
         <Loaded from={content}>
           {({ handout }) => <Prose html={handout.html} place={route} />}
         </Loaded>
       </ScrollPane>
       {hasEditor && (
-        <section class="code-pane" aria-label="Code">
+        <section class="code-pane" aria-label="Code" tabIndex={-1}>
           {isStarted && (
             <Editor {...{ lab, location, onSave }} onEdit={() => session.markEdited()} />
           )}
         </section>
       )}
       {isRunnable && (
-        <section class="results-pane" aria-label="Results">
+        <section class="results-pane" aria-label="Results" tabIndex={-1}>
           {isStarted && content.status === 'loaded' && (
             <Results
               {...{ lab, session, isConnected }}

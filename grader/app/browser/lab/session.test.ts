@@ -1,0 +1,87 @@
+import { expect, test, vi } from 'vitest';
+import type { ScenarioResult, Verdict } from '../../../results/report.ts';
+import { worstOf } from '../../../results/report.ts';
+import type { TestOptions, TestOutcome } from '../../backend.ts';
+import { LabSession } from './session.ts';
+
+function outcomeOf(verdicts: Readonly<Record<string, Verdict>>): TestOutcome {
+  const counts = { points: 1, earned: 0, seedsRun: 1, seedsPassed: 0, virtualMs: 0, events: 0 };
+  const scenarios = Object.entries(verdicts).map(
+    ([id, verdict]): ScenarioResult => ({ id, title: id, verdict, ...counts }),
+  );
+  const total = { points: 1, earned: 0, verdict: worstOf(Object.values(verdicts)) };
+  const parts = [{ id: 'A', title: '', scenarios, ...total }];
+  return {
+    report: { version: 1, lab: '', labTitle: '', submission: '', problems: [], parts, ...total },
+  };
+}
+
+function openSession() {
+  const test = vi.fn<(lab: string, options: TestOptions) => Promise<TestOutcome>>();
+  const session = new LabSession({ lab: 'x', backend: { test }, onTested: async () => {} });
+  return {
+    session,
+    test,
+    asked: () => test.mock.calls.map(([, { only }]) => only?.join() ?? 'all'),
+  };
+}
+
+test('a save tests the failing scenario, and all once that passes', async () => {
+  const { session, test, asked } = openSession();
+  test
+    .mockResolvedValueOnce(outcomeOf({ A1: 'undecided', A2: 'failed', A3: 'failed' }))
+    .mockResolvedValueOnce(outcomeOf({ A2: 'failed' }))
+    .mockResolvedValueOnce(outcomeOf({ A2: 'passed' }))
+    .mockResolvedValueOnce(outcomeOf({ A1: 'passed', A2: 'passed', A3: 'failed' }));
+  await session.test();
+  session.markEdited();
+  await session.retest();
+  expect([...session.results.value.values()].map(({ revision }) => revision)).toEqual([0, 1, 0]);
+  await session.retest();
+  expect(asked()).toEqual(['all', 'A2', 'A2', 'all']);
+  expect(session.selected.value).toBe('A3');
+});
+
+test('a test that was overtaken changes nothing, even if it still ends', async () => {
+  const { session, test } = openSession();
+  let finish = (_: TestOutcome) => {};
+  test
+    .mockReturnValueOnce(
+      new Promise((resolve) => {
+        finish = resolve;
+      }),
+    )
+    .mockResolvedValueOnce(outcomeOf({ A1: 'passed' }));
+  const overtaken = session.test();
+  await session.test();
+  finish(outcomeOf({ A1: 'failed' }));
+  await overtaken;
+  expect(test.mock.calls[0]?.[1].signal.aborted).toBe(true);
+  expect(session.results.value.get('A1')?.verdict).toBe('passed');
+  expect(session.activity.value).toEqual({ kind: 'idle' });
+});
+
+test('an error is shown until the next test', async () => {
+  const { session, test } = openSession();
+  test.mockRejectedValueOnce('no server').mockResolvedValueOnce(outcomeOf({}));
+  await session.test();
+  expect(session.activity.value).toEqual({ kind: 'error', error: 'no server' });
+  await session.retest();
+  expect(session.activity.value).toEqual({ kind: 'idle' });
+});
+
+test('a failure unfolds while the test runs, but never in place of the student’s choice', async () => {
+  const { session, test } = openSession();
+  const outcome = outcomeOf({ A1: 'passed', A2: 'failed', A3: 'failed' });
+  const selections: unknown[] = [];
+  test.mockImplementation(async (_, { onProgress }) => {
+    for (const result of outcome.report.parts.flatMap(({ scenarios }) => scenarios)) {
+      onProgress({ type: 'scenario', part: 'A', result });
+      selections.push(session.selected.value);
+    }
+    session.selected.value = 'A1';
+    return outcome;
+  });
+  await session.test();
+  expect([...selections, session.selected.value]).toEqual([undefined, 'A2', 'A2', 'A1']);
+});

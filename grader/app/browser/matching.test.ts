@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { matchesOf } from './matching.ts';
+
+const entries = [
+  { href: 'text', page: 'Locks', heading: 'Storage', text: 'It refuses an old fencing token.' },
+  { href: 'heading', page: 'Concepts', heading: 'Fencing', text: 'Each holder gets a token.' },
+  {
+    href: 'code',
+    page: 'API',
+    heading: '',
+    text: `${'word '.repeat(99)}call(a[0]) ${'end '.repeat(99)}`,
+  },
+];
+const hrefsFor = (query: string) => matchesOf(entries, query).map(({ entry }) => entry.href);
+
+test('a match has every word, and a heading counts more than the text', () => {
+  expect(hrefsFor(' TOKEN  fencing ')).toEqual(['heading', 'text']);
+  expect(hrefsFor('fencing holder')).toEqual(['heading']);
+  expect(hrefsFor('  ')).toEqual([]);
+});
+
+test('a query is no pattern', () => {
+  expect(hrefsFor('.*')).toEqual([]);
+  expect(hrefsFor('call(a[')).toEqual(['code']);
+});
+
+test('the excerpt is the text around the hit', () => {
+  const [before, hit, after] = matchesOf(entries, 'CALL(')[0]?.excerpt ?? [];
+  expect([before, hit, after]).toEqual([
+    expect.stringMatching(/^…(word )+$/),
+    'call(',
+    expect.stringMatching(/^a\[0\]\) end.{50,150}…$/),
+  ]);
+});

@@ -1,0 +1,240 @@
+/** `lab open` as a student uses it: the real command, a browser, and files saved in an editor. */
+import { once } from 'node:events';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { openBackend } from '../../grader/servers/backend.ts';
+import { accessibilityProblemsIn } from '../../grader/testing/accessibility.ts';
+import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
+import { overlapsIn } from '../../grader/testing/overlaps.ts';
+import { LONG, lab, temporaryFolder } from './shell.ts';
+
+const MARKUP = '<img src=x onerror=alert(1)>';
+const WAIT_MS = 100_000;
+
+const root = temporaryFolder();
+const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const hasEtcd = await openBackend('etcd', 'local').then(
+  () => true,
+  () => false,
+);
+
+function startServer() {
+  writeFileSync(join(root(), 'package.json'), '{"name": "faultlab"}');
+  const args = [join(ROOT, 'bin', 'lab.mjs'), 'open', '--no-open'];
+  return execa(process.execPath, args, { cwd: root(), env: { NO_COLOR: '1' }, reject: false });
+}
+
+const stored = (...path: string[]) => JSON.parse(readFileSync(join(root(), ...path), 'utf8'));
+const save = (text: string) => writeFileSync(join(root(), 'work', 'payments', 'payments.ts'), text);
+const solution = readFileSync(join(solutionFolder('payments'), 'payments.ts'), 'utf8');
+
+// In this order: each test goes on from the one before.
+describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
+  let server: ReturnType<typeof startServer>;
+  let browser: Browser;
+  let page: Page;
+  let url = '';
+  const problems: string[] = [];
+
+  beforeAll(async () => {
+    server = startServer();
+    const [output] = await Promise.race([
+      once(server.stdout, 'data'),
+      server.then(({ stderr }) => [stderr]),
+    ]);
+    url = /http:[^#]+/.exec(output)?.[0] ?? expect.fail(`no address in: ${output}`);
+    browser = await launch();
+    page = await browser.newPage({ viewport: { width: 1400, height: 860 } });
+    page.setDefaultTimeout(WAIT_MS);
+    page.on('pageerror', (error) => problems.push(error.message));
+    page.on('request', (request) => request.url().startsWith(url) || problems.push(request.url()));
+  }, LONG.timeout);
+
+  afterAll(async () => {
+    server?.kill();
+    await browser?.close();
+    expect(problems).toEqual([]);
+  });
+
+  const button = (name: string) => page.getByRole('button', { name, exact: true });
+  const link = (name: string) => page.getByRole('link', { name, exact: true });
+  const sees = (text: string | RegExp) =>
+    page.getByText(text).filter({ visible: true }).first().waitFor();
+
+  /** Checks the page narrow and dark, and then wide and light. `pane` is shown in the narrow window. */
+  async function expectWellDrawn(pane?: string) {
+    for (const [width, colorScheme] of [
+      [400, 'dark'],
+      [1400, 'light'],
+    ] as const) {
+      await page.setViewportSize({ width, height: 860 });
+      await page.emulateMedia({ colorScheme });
+      if (pane !== undefined && width === 400) await button(pane).click();
+      const scrollsSideways = `[...document.querySelectorAll('html, .page, .scroll-pane, .results-body')]
+        .filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.className)`;
+      expect.soft(await page.evaluate(scrollsSideways), `${width} px`).toEqual([]);
+      expect.soft(await overlapsIn(page), `${width} px`).toEqual([]);
+      expect.soft(await accessibilityProblemsIn(page), `${width} px`).toEqual([]);
+    }
+  }
+
+  /** Presses Tab until a control with this text has the focus, and then Enter. */
+  async function pressWithKeys(text: string) {
+    for (let presses = 0; presses < 20; presses++) {
+      await page.keyboard.press('Tab');
+      if ((await page.evaluate('document.activeElement.textContent')) === text)
+        return page.keyboard.press('Enter');
+    }
+    expect.fail(`Tab does not lead to "${text}"`);
+  }
+
+  test('a track is followed, also in the terminal', async () => {
+    await page.goto(url);
+    await Promise.all([page.waitForResponse(/api\/track/), page.getByLabel('weekend').check()]);
+    await sees('Track weekend');
+    expect(await page.locator('.lab-list li').count()).toBe(5);
+    expect(stored('.lab', 'state.json').track).toBe('weekend');
+    await expectWellDrawn();
+  });
+
+  test('the keyboard alone starts a lab, reads a hint and opens the failing run', async () => {
+    await page.reload();
+    await page.waitForSelector('.course:focus');
+    await pressWithKeys('Open the lab');
+    await page.waitForSelector('.handout:focus');
+    await pressWithKeys('Skip to the results');
+    await page.waitForSelector('.results-pane:focus');
+    await pressWithKeys('Start the lab');
+    await sees("pay is still the skeleton's");
+    await pressWithKeys('Hint');
+    await sees('Hint 1 of 3');
+    expect(await lab('hint', { cwd: root() })).toContain('Hint 2 of 3');
+    await expectWellDrawn('Results');
+    await link('View the run').press('Enter');
+    await page.waitForSelector('.row.fail.chosen');
+    await page.keyboard.press('ArrowUp');
+    await sees(/^event #\d+$/);
+    await expectWellDrawn();
+    await pressWithKeys('← Back to the lab');
+    await sees('Hint 1 of 3');
+  });
+
+  test('code that does not build is shown with its line, as text', async () => {
+    save(`export const pay = ${MARKUP};`);
+    await sees('payments.ts:1:');
+    expect(await page.getByRole('alert').textContent()).toContain(MARKUP);
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  test('what a submission throws stays text, in the results and in the run', async () => {
+    save(solution.replace('const key =', `throw new Error('${MARKUP}');\nconst key =`));
+    await page.locator('.scenario-details', { hasText: MARKUP }).waitFor();
+    await link('View the run').click();
+    await page.locator('.finding', { hasText: MARKUP }).waitFor();
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  test('a save replays the open run, and goes on to the next failure', async () => {
+    save(solution.replace('{ ...payment, key }', '{ ...payment, key: crypto.randomUUID() }'));
+    await sees('No rule was broken in this run.');
+    await page.goBack();
+    await page.waitForSelector('[data-scenario="A3"] .broken-rule');
+    await sees('40 / 100 points');
+  });
+
+  test('a solved lab has its points, and leads on', async () => {
+    save(solution);
+    await sees('All scenarios pass.');
+    expect(stored('.lab', 'state.json').labs.payments.best.lab).toBe(100);
+    await link('A key-value server and a lock').click();
+    await sees('You have not started this lab');
+  });
+
+  test('questions are answered, and a malformed answer is no try', async () => {
+    await lab('start kv-server', { cwd: root() });
+    for (const file of ['server.ts', 'client.ts', 'lock.ts', 'lease.ts', 'storage.ts'])
+      cpSync(join(solutionFolder('kv-server'), file), join(root(), 'work', 'kv-server', file));
+    await page.reload();
+    await button('Stop').click();
+    await button('Test').waitFor();
+    await button('Questions').click();
+    const free = page.locator('.quiz-question', { has: page.getByRole('textbox') }).first();
+    await free.getByRole('textbox').fill('no idea');
+    await page.keyboard.press('Enter');
+    await sees('"no idea" does not count as a try');
+    const choice = page.locator('.quiz-question', { has: page.getByRole('radio') }).first();
+    let tries = 0;
+    for (const option of await choice.getByRole('radio').all()) {
+      await option.check();
+      await Promise.all([page.waitForResponse(/answers/), choice.getByText('Check').click()]);
+      const given = await option.locator('..').textContent();
+      const verdict = choice.getByRole('status');
+      await verdict
+        .filter({ hasText: 'Right, ' })
+        .or(verdict.filter({ hasText: `“${given}”` }))
+        .waitFor();
+      tries++;
+      if ((await verdict.textContent())?.startsWith('Right')) break;
+    }
+    await sees(/^1 of \d+ right/);
+    const { answers } = stored('work', 'kv-server', 'explain.json');
+    expect(Object.values(answers)).toEqual([
+      { fingerprint: expect.any(String), tries: ['a', 'b', 'c', 'd'].slice(0, tries) },
+    ]);
+    await expectWellDrawn('Results');
+  });
+
+  test('an event that a question names opens in its run', async () => {
+    const event = page.locator('.quiz-question legend a').last();
+    const number = await event.textContent();
+    await event.click();
+    await sees(`event ${number}`);
+    await page.keyboard.press('/');
+    await page.keyboard.type('#7');
+    await sees(/^event #7$/);
+  });
+
+  test('an outage shows its chart', async () => {
+    await page.goto(`${url}#/labs/twilio-2013`);
+    await button('Start the lab').click();
+    await page.locator('.scenario-details .measured').waitFor();
+    await expectWellDrawn('Results');
+  });
+
+  test('the search leads to a section of the manual', async () => {
+    await page.keyboard.press('Control+k');
+    await page.getByRole('dialog').getByRole('textbox').fill('leases fencing');
+    await page.locator('dialog li').first().waitFor();
+    await expectWellDrawn();
+    await page.keyboard.press('Enter');
+    const heading = page.locator('.manual h2', { hasText: 'Leases and fencing' });
+    expect((await heading.boundingBox())?.y).toBeLessThan(100);
+    await expectWellDrawn();
+  });
+
+  test.skipIf(!hasEtcd)(
+    'the table of a real cluster follows a fault (needs a local etcd)',
+    async () => {
+      const options = { cwd: root(), env: { FAULTLAB_BACKEND: 'local' } };
+      onTestFinished(async () => void (await lab('down', options)));
+      await link('Labs').click();
+      await lab('up etcd --healthy', options);
+      await page.getByRole('cell', { name: 'leader' }).waitFor();
+      await lab('shell etcd n2 kill', options);
+      await page.getByRole('row', { name: /^n2 down/ }).waitFor();
+      await expectWellDrawn();
+    },
+  );
+
+  test('Ctrl-C ends the server, and the page says so', async () => {
+    await page.goto(`${url}#/labs/payments`);
+    await sees('All scenarios pass.');
+    server.kill('SIGINT');
+    expect(await server).toMatchObject({ exitCode: 0, stderr: '' });
+    await sees('The server has ended');
+  });
+});
