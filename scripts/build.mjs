@@ -66,6 +66,7 @@ const API = [
   'grader/node.ts',
   ...entries('grader/servers/systems', 'api.ts').filter((path) => existsSync(join(root, path))),
   'grader/vitest.ts',
+  'labs/kit/index.ts',
   'grader/tla/index.ts',
 ];
 
@@ -100,6 +101,7 @@ export async function build() {
     alias: {
       faultlab: './grader/index.ts',
       'faultlab/node': './grader/node.ts',
+      'faultlab/kit': './labs/kit/index.ts',
       ...VENDOR_ALIASES,
     },
     external: Object.values(VENDOR_ALIASES),

@@ -2,19 +2,22 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, freemem, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { isOnServers } from '../../grader/lab/lab.ts';
-import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
+import { course } from '../../grader/lab/catalog.ts';
+import { isOnServers, type Lab, type ServerLab } from '../../grader/lab/lab.ts';
 import { WORKER_FILE } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
+import { platformObstacle } from '../../grader/servers/backend.ts';
 import {
   type Backend,
   describeCapabilities,
 } from '../../grader/servers/harness/machines/machine.ts';
+import { installScript } from '../../grader/servers/install-script.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
+import { installablesOf, type Readiness, readinessOf } from '../servers/readiness.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { labOrLast } from '../workspace/select.ts';
-import { displayPath, findWorkspace } from '../workspace/workspace.ts';
+import { findLab, splitList } from '../workspace/select.ts';
+import { displayPath, findWorkspace, workFolder } from '../workspace/workspace.ts';
 
 const MB = 1024 * 1024;
 const SERVER_COLUMNS = 22;
@@ -80,8 +83,7 @@ const CHECKS: readonly Check[] = [
   [
     'Labs',
     async () => {
-      const { course } = await import('../../grader/lab/catalog.ts');
-      const labs = await Promise.all(course.map(({ slug }) => labOrLast('', slug).load()));
+      const labs = await Promise.all(course.map(({ slug }) => findLab(slug).load()));
       return labs.map((lab) => lab.slug).join(', ');
     },
   ],
@@ -89,7 +91,16 @@ const CHECKS: readonly Check[] = [
 
 export const command = defineCommand({
   summary: 'show what works on this machine',
-  async run(ui) {
+  arguments: { labs: { type: 'any', help: 'try only these, and fail if one cannot run here' } },
+  options: {
+    installScript: {
+      type: 'flag',
+      help: 'print a script for root that installs their servers on Debian or Ubuntu (default: of the labs in work/)',
+    },
+  },
+  async run(ui, { labs: words, installScript: wantsScript }) {
+    const named = await Promise.all(words.flatMap(splitList).map((slug) => findLab(slug).load()));
+    if (wantsScript) return printInstallScript(ui, named.length > 0 ? named : await startedLabs());
     let isHealthy = true;
     for (const [name, run] of CHECKS) {
       try {
@@ -99,13 +110,46 @@ export const command = defineCommand({
         ui.out(...formatCheck(ui.style.colours.red('✗'), name, (error as Error).message, 10));
       }
     }
-    await showServers(ui);
+    if (named.length === 0) await showServers(ui);
+    for (const lab of named.filter(isOnServers)) if (!(await tryLab(ui, lab))) isHealthy = false;
     return isHealthy ? 0 : 3;
   },
 });
 
+function startedLabs(): Promise<Lab[]> {
+  const root = findWorkspace();
+  const started = course.filter(({ slug }) => existsSync(workFolder(root, slug)));
+  return Promise.all(started.map(({ load }) => load()));
+}
+
+async function printInstallScript(ui: Ui, labs: readonly Lab[]): Promise<number> {
+  const wanted = await Promise.all(labs.filter(isOnServers).map(installablesOf));
+  for (const line of installScript(wanted.flat())) ui.out(line);
+  return 0;
+}
+
+/** Boots a cluster on the backend that would grade the lab. Returns whether that worked. */
+async function tryLab(ui: Ui, lab: ServerLab): Promise<boolean> {
+  const { green, red } = ui.style.colours;
+  const readiness = await readinessOf(lab);
+  try {
+    if (readiness.type === 'no backend') throw new Error(readiness.reason);
+    if (readiness.type === 'lacking') throw new Error(summaryOf(readiness));
+    ui.out(...formatCheck(green('✓'), lab.slug, await tryCluster(lab.on, readiness.backend)));
+    return true;
+  } catch (error) {
+    ui.out(...formatCheck(red('✗'), lab.slug, (error as Error).message));
+    return false;
+  }
+}
+
 async function showServers(ui: Ui): Promise<void> {
   const { green, yellow, bold } = ui.style.colours;
+  const obstacle = platformObstacle();
+  if (obstacle !== undefined) {
+    ui.out(...formatCheck(yellow('-'), 'Servers', obstacle, 10));
+    return;
+  }
   const { supportsMountNamespaces } = await import(
     '../../grader/servers/harness/machines/mount-namespace.ts'
   );
@@ -114,7 +158,7 @@ async function showServers(ui: Ui): Promise<void> {
     : 'not for local binaries: commands that name a file outside are refused, but what a server is told to run is not held back (Linux does that, and containers)';
   ui.out(
     '',
-    bold('Labs on real servers (FAULTLAB_BACKEND chooses; default: the first that works)'),
+    bold('Labs on real servers (FAULTLAB_BACKEND chooses; default: the first that suits)'),
     ...formatCheck(supportsMountNamespaces() ? green('✓') : yellow('-'), 'sandbox', confinement),
   );
   for (const name of SYSTEM_NAMES) ui.out('', ...(await checkSystem(ui, name)));
@@ -125,52 +169,45 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
   const { green, yellow, bold } = ui.style.colours;
   const system = await loadSystem(name);
   const lines = [bold(system.title)];
-  let preferred: Backend | undefined;
+  const working = new Set<string>();
   for (const [kind, open] of Object.entries(system.backends)) {
     try {
-      const backend = await open();
-      const startMs = performance.now();
-      const cluster = await system.create(backend, system.healthy);
-      const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-      await cluster.destroy();
-      preferred ??= backend;
-      const what = `${backend.description}; ${cluster.nodes.length} servers in ${seconds} s`;
-      lines.push(...formatCheck(green('✓'), kind, what));
+      lines.push(...formatCheck(green('✓'), kind, await tryCluster(name, await open())));
+      working.add(kind);
     } catch (error) {
       lines.push(...formatCheck(yellow('-'), kind, (error as Error).message));
     }
   }
-  for (const { slug, scenarios } of await labsOn(name)) {
-    const needs = scenarios.flatMap(({ requires = [] }) => requires);
-    const missing = [...new Set(needs)].filter((name) => !preferred?.capabilities.has(name));
-    const reason = preferred ? `not here: no ${describeCapabilities(missing)}` : 'no backend works';
-    const isRunnable = preferred !== undefined && missing.length === 0;
-    lines.push(
-      ...formatCheck(
-        isRunnable ? green('✓') : yellow('-'),
-        slug,
-        isRunnable ? `on ${preferred?.kind}` : reason,
-      ),
-    );
+  const labs = await Promise.all(course.map(({ load }) => load()));
+  for (const lab of labs.filter(isOnServers).filter(({ on }) => on === name)) {
+    const readiness = await readinessOf(lab);
+    const isRunnable = readiness.type === 'ready' && working.has(readiness.backend.kind);
+    const text = isRunnable ? `on ${readiness.backend.kind}` : summaryOf(readiness);
+    lines.push(...formatCheck(isRunnable ? green('✓') : yellow('-'), lab.slug, text));
   }
   return lines;
+}
+
+/** Why a lab does not run. */
+function summaryOf(readiness: Readiness): string {
+  if (readiness.type === 'lacking')
+    return `not here: no ${describeCapabilities(readiness.missing)}`;
+  return readiness.type === 'ready'
+    ? `${readiness.backend.kind} does not work`
+    : 'no backend works';
+}
+
+async function tryCluster(name: SystemName, backend: Backend): Promise<string> {
+  const system = await loadSystem(name);
+  const startMs = performance.now();
+  const cluster = await system.create(backend, system.healthy);
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+  await cluster.destroy();
+  return `${backend.description}; ${cluster.nodes.length} servers in ${seconds} s`;
 }
 
 function formatCheck(mark: string, name: string, text: string, columns = SERVER_COLUMNS): string[] {
   const [first = '', ...rest] = wrap(text, 78 - columns);
   const margin = ' '.repeat(columns + 2);
   return [`${mark} ${name.padEnd(columns)}${first}`, ...rest.map((line) => margin + line)];
-}
-
-async function labsOn(
-  system: SystemName,
-): Promise<{ slug: string; scenarios: readonly AnyServerScenario[] }[]> {
-  const { course } = await import('../../grader/lab/catalog.ts');
-  const labs = await Promise.all(course.map(({ load }) => load()));
-  return labs
-    .filter(isOnServers)
-    .filter(({ on }) => on === system)
-    .map(({ slug, parts }) => {
-      return { slug, scenarios: parts.flatMap((part) => part.scenarios) };
-    });
 }

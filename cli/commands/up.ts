@@ -8,6 +8,7 @@ import { isOnServers } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { DaemonOptions } from '../../grader/runners/servers/daemon-protocol.ts';
+import { platformObstacle } from '../../grader/servers/backend.ts';
 import {
   isSystemName,
   loadSystem,
@@ -80,6 +81,11 @@ async function startCluster(
   options: DaemonOptions,
   describe: (state: RunningCluster) => Promise<string[]>,
 ): Promise<number> {
+  const obstacle = platformObstacle();
+  if (obstacle !== undefined) {
+    ui.err(...wrap(`lab: ${obstacle}`, 80));
+    return 3;
+  }
   const name = 'healthy' in options ? options.healthy : options.lab;
   const other = listClusters(root).find((state) => state.lab === name);
   if (other) {

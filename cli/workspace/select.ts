@@ -123,9 +123,9 @@ function rejectHunt({ slug }: Lab, { id }: AnyScenario): never {
   throw new UsageError({ what, todo: `lab hunt ${slug} ${id}` });
 }
 
-/** Splits a comma-separated list such as `A, B4`. */
+/** Splits a list such as `A, B4`. Spaces separate too, as PowerShell turns `A,B4` into `A B4`. */
 export function splitList(list: string | undefined): string[] {
-  return (list ?? '').split(',').flatMap((item) => item.trim() || []);
+  return (list ?? '').split(/[\s,]+/).filter(Boolean);
 }
 
 export function selectSeeds(

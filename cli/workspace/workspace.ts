@@ -12,7 +12,7 @@ import {
   renameSync,
   rmSync,
 } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { findWorkspace } from '../../grader/os/workspace.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -32,13 +32,16 @@ export function displayPath(path: string, cwd = process.cwd()): string {
   return short === '' ? '.' : short.startsWith('..') ? path : short;
 }
 
-/** All files below a folder, relative to it, sorted; without node_modules and hidden files. */
+/**
+ * All files below a folder, sorted, without node_modules and hidden files. Their names are relative
+ * and have `/` on every system, as those in the definition of a lab do.
+ */
 export function filesIn(folder: string, subfolder = ''): string[] {
   if (!existsSync(join(folder, subfolder))) return [];
   return readdirSync(join(folder, subfolder), { withFileTypes: true })
     .filter((e) => !e.name.startsWith('.') && e.name !== 'node_modules')
     .flatMap((e) => {
-      const path = join(subfolder, e.name);
+      const path = join(subfolder, e.name).replaceAll(sep, '/');
       return e.isDirectory() ? filesIn(folder, path) : [path];
     })
     .sort();
@@ -79,12 +82,18 @@ export function startLab(
   return { created, existing };
 }
 
-/** Copies `work/<lab>/` to `.lab/backups/<lab>-<time>/` and returns that folder. */
-export function backUp(root: string, slug: string, now = new Date()): string {
+/** The path `.lab/backups/<name>-<time>/`, which does not exist yet. */
+export function newBackupFolder(root: string, name: string, now = new Date()): string {
   const stamp = now.toISOString().slice(0, 19).replaceAll(':', '-');
-  const base = join(root, '.lab', 'backups', `${slug}-${stamp}`);
-  let target = base;
-  for (let i = 2; existsSync(target); i++) target = `${base}-${i}`;
+  const base = join(root, '.lab', 'backups', `${name}-${stamp}`);
+  let folder = base;
+  for (let i = 2; existsSync(folder); i++) folder = `${base}-${i}`;
+  return folder;
+}
+
+/** Copies `work/<lab>/` to a new backup folder, and returns that. */
+export function backUp(root: string, slug: string, now = new Date()): string {
+  const target = newBackupFolder(root, slug, now);
   // The copy gets its final name last, so an interrupted one never looks like a backup.
   const partial = `${target}.part`;
   rmSync(partial, { recursive: true, force: true });

@@ -1,11 +1,19 @@
-/** Chooses the backend of a system: the one that the user named, or the first that works. */
+/** Chooses the backend of a system: the one that the user named, or the first that suits the lab. */
 
-import type { Backend } from './harness/machines/machine.ts';
+import type { Backend, Capability } from './harness/machines/machine.ts';
 import { loadSystem, type SystemName } from './systems.ts';
 import { InfrastructureError } from './wait.ts';
 
+/** Why no backend can work on this operating system; undefined if one can. */
+export const platformObstacle = (): string | undefined =>
+  process.platform === 'win32'
+    ? 'labs on real servers need WSL 2 on Windows: run wsl --install, and work with the course in there'
+    : undefined;
+
 /** Opens a backend of the given kind. @throws {Error} that says what is missing and what to do */
 export async function openBackend(system: SystemName, kind: string): Promise<Backend> {
+  const obstacle = platformObstacle();
+  if (obstacle !== undefined) throw new Error(obstacle);
   const { title, backends } = await loadSystem(system);
   const [, open] = Object.entries(backends).find(([name]) => name === kind) ?? [];
   if (open) return open();
@@ -13,28 +21,59 @@ export async function openBackend(system: SystemName, kind: string): Promise<Bac
   throw new Error(`${title} has no such backend: FAULTLAB_BACKEND can be ${kinds}`);
 }
 
-const cache: Partial<Record<SystemName, Promise<Backend>>> = {};
+const cache = new Map<string, Promise<Backend>>();
 
-/** `FAULTLAB_BACKEND`, or the first backend that works. The choice is cached for this process. */
-export function findBackend(system: SystemName): Promise<Backend> {
-  cache[system] ??= chooseBackend(system);
-  return cache[system];
+/**
+ * `FAULTLAB_BACKEND`, or the first backend that has all that a lab `requires`, or else the first
+ * that works. The choice is cached for this process. @throws {InfrastructureError}
+ */
+export function findBackend(
+  system: SystemName,
+  requires: readonly Capability[] = [],
+): Promise<Backend> {
+  const key = [system, ...requires].join(' ');
+  const backend = cache.get(key) ?? findUncached(system, requires);
+  cache.set(key, backend);
+  return backend;
 }
 
-async function chooseBackend(system: SystemName): Promise<Backend> {
+async function findUncached(system: SystemName, requires: readonly Capability[]): Promise<Backend> {
+  const obstacle = platformObstacle();
+  if (obstacle !== undefined) throw new InfrastructureError(obstacle);
   const requested = process.env.FAULTLAB_BACKEND;
   if (requested) return openBackend(system, requested).catch(rethrowAsInfrastructure);
-  const { title, backends } = await loadSystem(system);
+  return chooseBackend(await loadSystem(system), requires);
+}
+
+/** @throws {InfrastructureError} with the problem of each backend, if none works */
+export async function chooseBackend<B extends Pick<Backend, 'capabilities'>>(
+  system: { readonly title: string; readonly backends: Readonly<Record<string, () => Promise<B>>> },
+  requires: readonly Capability[],
+): Promise<B> {
   const problems: string[] = [];
-  for (const [kind, open] of Object.entries(backends)) {
+  let fallback: B | undefined;
+  for (const [kind, open] of Object.entries(system.backends)) {
     try {
-      return await open();
+      const backend = await open();
+      if (missingCapabilities(backend, requires).length === 0) return backend;
+      fallback ??= backend;
     } catch (error) {
       problems.push(`${kind}: ${(error as Error).message}`);
     }
   }
-  throw new InfrastructureError(`no ${title} to run this lab on. ${problems.join('; ')}`);
+  if (fallback !== undefined) return fallback;
+  throw new InfrastructureError(`no ${system.title} to run this lab on. ${problems.join('; ')}`);
 }
+
+export const missingCapabilities = (
+  { capabilities }: Pick<Backend, 'capabilities'>,
+  requires: readonly Capability[],
+): Capability[] => requires.filter((name) => !capabilities.has(name));
+
+/** All that some of these scenarios require. */
+export const requirementsOf = (
+  scenarios: readonly { readonly requires?: readonly Capability[] }[],
+): Capability[] => [...new Set(scenarios.flatMap(({ requires = [] }) => requires))];
 
 function rethrowAsInfrastructure(error: Error): never {
   throw new InfrastructureError(`${process.env.FAULTLAB_BACKEND}: ${error.message}`);

@@ -1,8 +1,9 @@
 /** The packages for real servers are slow to load, so the compiled code imports them lazily. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../os/paths.ts';
+import { labsIn } from '../os/workspace.ts';
 import { SYSTEM_NAMES } from './systems.ts';
 
 const DIST = join(ROOT, 'dist');
@@ -25,6 +26,7 @@ function slowImportsOf(...entries: string[]): string[] {
 test.each([
   'grader/index.js',
   'grader/vitest.js',
+  'labs/kit/index.js',
   'cli/main.js',
   'grader/runners/simulation/worker.js',
   ...SYSTEM_NAMES.map((name) => `grader/servers/systems/${name}/child.js`),
@@ -33,7 +35,7 @@ test.each([
 });
 
 test('no lab loads them', () => {
-  const labs = readdirSync(join(DIST, 'labs')).map((slug) => `labs/${slug}/lab.js`);
+  const labs = labsIn(join(ROOT, 'labs')).map((slug) => `labs/${slug}/lab.js`);
   expect(slowImportsOf(...labs)).toEqual([]);
 });
 

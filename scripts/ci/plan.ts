@@ -169,6 +169,8 @@ function backendSuites(labs: readonly ServerLab[]): Suite[] {
   return [
     suite('newest-postgres', onPostgres),
     suite('embedded', ['postgres-lag']),
+    suite('valkey', ['redis-slots', 'redis-sentinel']),
+    suite('newest-kafka', ['kafka-once']),
     suite('isolated-node-26', ['postgres-failover']),
   ];
 }

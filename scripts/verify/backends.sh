@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Grades reference solutions on backends other than the local programs.
-#   bash scripts/verify/backends.sh containers|newest-postgres|embedded|isolated-node-26
+#   bash scripts/verify/backends.sh containers|newest-postgres|embedded|isolated-node-26|valkey|newest-kafka
 #   bash scripts/verify/backends.sh with-images COMMAND…    runs a command that may start containers
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -46,6 +46,19 @@ newest-postgres)
   install_newest
   FAULTLAB_BACKEND=local FAULTLAB_PG_BIN=$newest/bin reference --system postgres
   ;;
+valkey)
+  valkey=/var/tmp/faultlab-valkey
+  [ -x "$valkey/bin/redis-server" ] || micromamba create --yes --quiet --prefix "$valkey" --channel conda-forge valkey-server
+  FAULTLAB_BACKEND=local FAULTLAB_REDIS_BIN=$valkey/bin reference --lab redis-slots,redis-sentinel
+  ;;
+newest-kafka)
+  # This version has moved the class behind kafka-configs.
+  setting=$(sh scripts/setup/kafka-home.sh /var/tmp/faultlab-kafka-4.4 4.4.0)
+  eval "$setting"
+  trap 'node bin/lab.mjs down kafka' EXIT
+  node bin/lab.mjs up kafka --healthy
+  node bin/lab.mjs shell kafka n1 kafka-configs --describe --entity-type topics
+  ;;
 embedded)
   # The layout of the npm packages of embedded binaries, which have neither pg_basebackup nor pg_rewind.
   install_newest
@@ -64,7 +77,7 @@ isolated-node-26)
     --lab postgres-failover --isolation course --seeds 1
   ;;
 *)
-  echo 'usage: bash scripts/verify/backends.sh containers|newest-postgres|embedded|isolated-node-26' >&2
+  echo 'usage: bash scripts/verify/backends.sh containers|newest-postgres|embedded|isolated-node-26|valkey|newest-kafka' >&2
   exit 2
   ;;
 esac

@@ -124,7 +124,7 @@ async function resolveTarget(): Promise<
 
 async function main(): Promise<void> {
   const { on, scenario, seed, recordDir } = await resolveTarget();
-  const backend = await findBackend(on);
+  const backend = await findBackend(on, scenario.requires);
   notifyParent({
     type: 'progress',
     text: `${scenario.nodes} server${scenario.nodes === 1 ? '' : 's'}, ${backend.description}`,

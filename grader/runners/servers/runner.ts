@@ -3,11 +3,11 @@ import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
-import type { ServerLab } from '../../lab/lab.ts';
+import { type ServerLab, scenariosOf } from '../../lab/lab.ts';
 import type { AnyServerScenario } from '../../lab/scenario.ts';
 import type { Isolation } from '../../os/isolation.ts';
 import type { SeedResult } from '../../results/report.ts';
-import { findBackend } from '../../servers/backend.ts';
+import { findBackend, requirementsOf } from '../../servers/backend.ts';
 import type { Backend, PooledBackend } from '../../servers/harness/machines/machine.ts';
 import { loadSystem } from '../../servers/systems.ts';
 import type { Runner } from '../runner.ts';
@@ -84,7 +84,8 @@ export class ServersRunner implements Runner {
 
   /** A pool belongs to one grading, so no server is ever shared between submissions. */
   async #backend(): Promise<Backend> {
-    const backend = await findBackend(this.#options.lab.on);
+    const { lab } = this.#options;
+    const backend = await findBackend(lab.on, requirementsOf(scenariosOf(lab)));
     this.#pooledBackend ??= backend.pooled?.();
     return this.#pooledBackend ?? backend;
   }

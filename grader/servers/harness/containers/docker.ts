@@ -3,7 +3,16 @@
  * `requirePackage`. Testcontainers stays at version 11: 12 needs Node 22.22, and the labs run on
  * 20.19.
  */
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { getContainerRuntimeClient } from 'testcontainers';
+import {
+  claimFolder,
+  clusterLabelsOf,
+  containerCommands,
+  markHasContainers,
+  removeFolder,
+} from '../machines/registry.ts';
 
 /** @throws {Error} when Docker is not running */
 export async function connectToDocker() {
@@ -12,6 +21,8 @@ export async function connectToDocker() {
   const client = await getContainerRuntimeClient().catch(() => {
     throw new Error('Docker does not answer: start it, or install it');
   });
+  if (containerCommands().length === 0)
+    throw new Error('neither docker nor podman is on the PATH: one must remove the containers');
   return client.container.dockerode;
 }
 
@@ -25,5 +36,35 @@ export async function requireImage(image: string, variable: string): Promise<str
     return (await docker.getImage(image).inspect()).Id;
   } catch {
     throw new Error(`there is no image ${image}: docker pull ${image}, or set ${variable}`);
+  }
+}
+
+/**
+ * Checks that containers see the folders of clusters. Docker in a virtual machine shares only some
+ * folders of this machine, and mounts an empty one in place of any other.
+ * @throws {Error} that says how to move the clusters
+ */
+export async function requireBindMounts(image: string): Promise<void> {
+  const docker = await connectToDocker();
+  const folder = claimFolder();
+  try {
+    markHasContainers(folder);
+    writeFileSync(join(folder, 'probe'), '');
+    // The container is never started, so the image needs no particular program.
+    const container = await docker.createContainer({
+      Image: image,
+      Entrypoint: ['none'],
+      Labels: clusterLabelsOf(folder),
+      HostConfig: { Binds: [`${folder}:/faultlab-probe`] },
+    });
+    const response = await container.infoArchive({ path: '/faultlab-probe/probe' });
+    response.resume?.();
+  } catch (error) {
+    if ((error as { statusCode?: number }).statusCode !== 404) throw error;
+    throw new Error(
+      `containers do not see ${dirname(folder)}: set FAULTLAB_STATE to a folder that Docker shares, such as one in your home folder`,
+    );
+  } finally {
+    removeFolder(folder);
   }
 }

@@ -45,6 +45,7 @@ export async function imageBackend(
     );
   const runtime = await requirePackage('testcontainers', import('./process-container.ts'));
   await runtime.requireImage(image, search.variable);
+  await runtime.requireBindMounts(image);
 
   const clusterFolder = claimFolder();
   markHasContainers(clusterFolder);

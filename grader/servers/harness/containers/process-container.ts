@@ -9,7 +9,7 @@ import { clusterLabelsOf } from '../machines/registry.ts';
 import { serverUser } from '../machines/server-user.ts';
 import { connectToDocker } from './docker.ts';
 
-export { requireImage } from './docker.ts';
+export { requireBindMounts, requireImage } from './docker.ts';
 
 const RUN_WITHIN_MS = 60_000;
 const NOT_FOUND_EXIT_CODE = 127;

@@ -123,7 +123,8 @@ export interface UtilityResult {
   readonly error: string | undefined;
 }
 
-const UTILITY_OPTIONS = { stdin: 'ignore', reject: false } as const;
+/** The output is parsed, so it must not be translated. */
+const UTILITY_OPTIONS = { stdin: 'ignore', reject: false, env: { LC_ALL: 'C' } } as const;
 
 function utilityResultOf(result: Partial<UtilityResult> & { shortMessage?: string }) {
   const { stdout = '', stderr = '', shortMessage } = result;

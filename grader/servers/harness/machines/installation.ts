@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { runUtility } from './exec.ts';
+import type { InstallAdvice } from './install-advice.ts';
 import type { Machine } from './machine.ts';
 
 type Env = Readonly<Record<string, string>>;
@@ -61,13 +62,12 @@ export interface ProgramSearch {
   /** The environment variable that overrides the PATH, such as `FAULTLAB_ETCD_BIN`. */
   readonly variable: string;
   readonly versionMin: string;
-  /** The commands that install the programs. */
-  readonly installHint: string;
+  readonly advice: InstallAdvice;
 }
 
 /** Looks for programs on the PATH. @throws {Error} that says what is missing and what to install */
 export async function findPrograms(
-  { needed, variable, versionMin, installHint }: ProgramSearch,
+  { needed, variable, versionMin, advice }: ProgramSearch,
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<{ folder: string; version: string }> {
   const configured = env[variable];
@@ -79,15 +79,13 @@ export async function findPrograms(
     throw new Error(
       configured
         ? `${variable} is ${configured}, which has no ${names} in it`
-        : `no ${names} on this machine: ${installHint}, or say where they are with ${variable}=/path/to/bin`,
+        : `no ${names} on this machine: ${advice.ifMissing}, or say where they are with ${variable}=/path/to/bin`,
     );
   }
   const program = join(folder, needed[0]);
   const stdout = await readVersionOutput(program);
-  return {
-    folder,
-    version: parseVersion(stdout, { of: program, versionMin, installHint }),
-  };
+  const installHint = `${advice.ifTooOld}, and say where it is with ${variable}=/path/to/bin`;
+  return { folder, version: parseVersion(stdout, { of: program, versionMin, installHint }) };
 }
 
 /** Extracts the version from the output of `--version`. @throws {Error} when it is too old */
@@ -97,7 +95,7 @@ export function parseVersion(
     of,
     versionMin,
     installHint,
-  }: Pick<ProgramSearch, 'versionMin' | 'installHint'> & { readonly of: string },
+  }: { readonly of: string; readonly versionMin: string; readonly installHint: string },
 ): string {
   const version = /\d+(\.\d+)+/.exec(output)?.[0] ?? '0';
   if (version.localeCompare(versionMin, 'en', { numeric: true }) >= 0) return version;

@@ -1,54 +1,98 @@
-/** The messages for a missing or unsuitable Java or distribution. Needs neither. */
+/** Finding Java and a distribution, in the layouts of Linux and macOS. Needs neither. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { findDistribution, findJava } from './java.ts';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { findDistribution } from './distribution.ts';
+import { localPackageManager } from './install-advice.ts';
+import { findJava } from './java.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'faultlab-java-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const base = mkdtempSync(join(tmpdir(), 'faultlab-java-'));
+afterAll(() => rmSync(base, { recursive: true }));
 
-const resultOrMessage = (find: () => unknown) =>
-  Promise.resolve()
-    .then(find)
-    .catch((error: Error) => error.message.replace(home, 'HOME'));
+function create(name: string, text = ''): string {
+  const file = join(base, name);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text, { mode: 0o755 });
+  return file;
+}
 
-test('Java is found by its version, or the message says what to install', async () => {
-  const find = (majorMin: number, env: NodeJS.ProcessEnv) =>
-    resultOrMessage(() => findJava({ majorMin }, env));
-  expect(await find(17, { PATH: home })).toMatchInlineSnapshot(
-    `"no java on this machine: apt-get install openjdk-17-jre-headless, brew install openjdk@17"`,
+describe('Java', () => {
+  const saying = (version: string) => `#!/bin/sh\necho 'openjdk version "${version}"' >&2\n`;
+  const stub = create(
+    'apple/java',
+    '#!/bin/sh\necho Unable to locate a Java Runtime. >&2\nexit 1\n',
   );
-  expect(await find(17, { JAVA_HOME: home })).toMatchInlineSnapshot(
-    `"JAVA_HOME is HOME, which has no bin/java in it"`,
-  );
-  mkdirSync(join(home, 'bin'));
-  const script = `#!/bin/sh\necho 'openjdk version "1.8.0_402"' >&2\n`;
-  writeFileSync(join(home, 'bin', 'java'), script, { mode: 0o755 });
-  expect(await find(17, { JAVA_HOME: home })).toMatchInlineSnapshot(
-    `"HOME/bin/java is Java 8; the labs need 17 or newer: apt-get install openjdk-17-jre-headless, brew install openjdk@17, and set JAVA_HOME"`,
-  );
-  expect(await find(8, { PATH: join(home, 'bin') })).toMatchObject({ major: 8 });
+  const java8 = create('eight/bin/java', saying('1.8.0_402'));
+  const java25 = create('opt/openjdk/bin/java', saying('25.0.1'));
+  const java17 = create('opt/openjdk@17/bin/java', saying('17.0.15'));
+  const roots = [join(base, 'opt')];
+
+  test('is found off the PATH, behind one that fails or has another version', async () => {
+    const PATH = `${dirname(stub)}:${dirname(java8)}`;
+    expect(await findJava({ majorMin: 17, roots }, { PATH })).toMatchObject({ program: java25 });
+    expect(await findJava({ majorMin: 17, majorMax: 17, roots }, { PATH })).toEqual({
+      program: java17,
+      version: '17.0.15',
+      major: 17,
+    });
+  });
+
+  test('JAVA_HOME has no fallback, and the advice is about it', async () => {
+    const find = (JAVA_HOME: string) => findJava({ majorMin: 17, roots }, { JAVA_HOME });
+    await expect(find(base)).rejects.toThrow(
+      `JAVA_HOME is ${base}, which has no bin/java that works: correct it, or unset it`,
+    );
+    await expect(find(join(base, 'eight'))).rejects.toThrow(
+      `${java8} is Java 8; the labs need 17 or newer: set JAVA_HOME to such a one, or unset it`,
+    );
+  });
+
+  test.runIf(localPackageManager() === 'apt').each([
+    [stub, undefined, 'no java on this machine: apt-get install default-jre-headless'],
+    [stub, 17, 'apt-get install openjdk-17-jre-headless, or else install Temurin 17'],
+    [
+      java8,
+      undefined,
+      'or newer: apt-get install openjdk-17-jre-headless, or else install Temurin',
+    ],
+  ])('on Debian, the advice names a package that exists (%#)', async (java, majorMax, advice) => {
+    const finding = findJava({ majorMin: 17, majorMax, roots: [] }, { PATH: dirname(java) });
+    await expect(finding).rejects.toThrow(advice);
+  });
 });
 
-test('a distribution is recognised by the jar of its server', async () => {
+describe('a distribution', () => {
   const search = {
     variable: 'X_HOME',
+    defaultHomes: [],
     jarsIn: 'libs',
     mainJar: /^x-(.*)\.jar$/,
+    versionMin: '4.9',
     installHint: 'get it',
   };
-  const find = (versionMin: string, X_HOME = home) =>
-    resultOrMessage(() => findDistribution({ ...search, versionMin }, { X_HOME }));
-  expect(await find('4.9', '')).toMatchInlineSnapshot(`"X_HOME is not set: get it"`);
-  expect(await find('4.9')).toMatchInlineSnapshot(
-    `"X_HOME is HOME, which has no jar of the server in libs/: get it"`,
-  );
-  const jar = join(home, 'libs', 'x-4.10.jar');
-  mkdirSync(join(home, 'libs'));
-  for (const file of [jar, `${jar}.asc`]) writeFileSync(file, '');
-  expect(await find('5.0')).toMatchInlineSnapshot(
-    `"X_HOME has version 4.10; the labs need 5.0 or newer: get it"`,
-  );
-  expect(await find('4.9')).toEqual({ home, version: '4.10', jars: [jar] });
+
+  test.each([
+    ['download', 'download/libs'],
+    ['brew', 'brew/libexec/libs'],
+    ['flat', 'flat/libexec'],
+    ['flat/libexec', 'flat/libexec'],
+  ])('in %s is recognised by its jar in %s', (name, jarsIn) => {
+    const [home, jar] = [join(base, name), create(`${jarsIn}/x-4.10.jar`)];
+    create(`${jarsIn}/x-4.10.jar.asc`);
+    const expected = { home, version: '4.10', jars: [jar] };
+    expect(findDistribution(search, { X_HOME: home })).toEqual(expected);
+    expect(findDistribution({ ...search, defaultHomes: [base, home] }, {})).toEqual(expected);
+  });
+
+  test('that is missing or too old is refused with advice', () => {
+    expect(() => findDistribution(search, {})).toThrow('X_HOME is not set: get it');
+    expect(() => findDistribution(search, { X_HOME: base })).toThrow(
+      `X_HOME is ${base}, which has no jar of the server in libs/: get it`,
+    );
+    const X_HOME = dirname(dirname(create('old/libs/x-4.8.jar')));
+    expect(() => findDistribution(search, { X_HOME })).toThrow(
+      `${X_HOME} has version 4.8; the labs need 4.9 or newer: get it`,
+    );
+  });
 });

@@ -1,8 +1,8 @@
-/** For systems on the JVM: finds Java and a distribution, and tunes the JVM for a fast start. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+/** For systems on the JVM: finds Java, and tunes the JVM for a fast start. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { ROOT } from '../../../os/paths.ts';
 import { runUtility } from './exec.ts';
+import { adviceFor, HOMEBREW_ROOTS } from './install-advice.ts';
 
 export interface Java {
   /** The absolute path of `java`. */
@@ -12,84 +12,72 @@ export interface Java {
   readonly major: number;
 }
 
-const INSTALL_HINT = 'apt-get install openjdk-17-jre-headless, brew install openjdk@17';
+export interface JavaSearch {
+  readonly majorMin: number;
+  readonly majorMax?: number;
+  /** The folders in which JDKs lie side by side. @default those of Linux, Homebrew and macOS */
+  readonly roots?: readonly string[];
+}
+
+const JDK_ROOTS = ['/usr/lib/jvm', ...HOMEBREW_ROOTS, '/Library/Java/JavaVirtualMachines'];
+
+/** Debian 13 has no Java 17, and the default of Ubuntu 22.04 is older. */
+const TEMURIN = 'install Temurin 17 from adoptium.net';
+const ANY_JAVA = { apt: 'default-jre-headless', brew: 'openjdk@17', download: TEMURIN };
+const JAVA_17 = { ...ANY_JAVA, apt: `openjdk-17-jre-headless, or else ${TEMURIN}` };
 
 /**
- * Looks in `JAVA_HOME`, or else on the PATH.
+ * Looks in `JAVA_HOME`, or else on the PATH and where JDKs are installed: Homebrew puts none on the
+ * PATH, and macOS has a `java` there that only fails.
  * @throws {Error} that says what is missing and what to install
  */
 export async function findJava(
-  { majorMin, majorMax }: { readonly majorMin: number; readonly majorMax?: number },
+  { majorMin, majorMax, roots = JDK_ROOTS }: JavaSearch,
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<Java> {
   const home = env.JAVA_HOME;
-  const folders = home ? [join(home, 'bin')] : (env.PATH ?? '').split(delimiter);
-  const program = folders.map((folder) => resolve(folder, 'java')).find(existsSync);
-  if (program === undefined) {
+  const folders = home
+    ? [join(home, 'bin')]
+    : [...(env.PATH ?? '').split(delimiter), ...roots.flatMap(binFoldersBelow)];
+  const programs = folders.map((folder) => resolve(folder, 'java')).filter(existsSync);
+  let unsuitable: Java | undefined;
+  for (const program of programs) {
+    const java = await inspectJava(program);
+    if (java && java.major >= majorMin && java.major <= (majorMax ?? Infinity)) return java;
+    unsuitable ??= java;
+  }
+  if (unsuitable === undefined) {
+    const { ifMissing } = adviceFor(majorMax === undefined ? ANY_JAVA : JAVA_17);
     throw new Error(
       home
-        ? `JAVA_HOME is ${home}, which has no bin/java in it`
-        : `no java on this machine: ${INSTALL_HINT}`,
+        ? `JAVA_HOME is ${home}, which has no bin/java that works: correct it, or unset it`
+        : `no java on this machine: ${ifMissing}`,
     );
   }
-  const { stderr } = await runUtility(program, ['-version']);
-  const version = /version "([^"]+)"/.exec(stderr)?.[1];
-  if (version === undefined) throw new Error(`${program} -version does not work: ${INSTALL_HINT}`);
-  // Java 8 calls itself 1.8.
-  const major = Number.parseInt(version.replace(/^1\./, ''), 10);
-  if (major >= majorMin && major <= (majorMax ?? major)) return { program, version, major };
   const upTo = majorMax === undefined ? ' or newer' : ` to ${majorMax}`;
+  const advice = home ? 'set JAVA_HOME to such a one, or unset it' : adviceFor(JAVA_17).ifMissing;
   throw new Error(
-    `${program} is Java ${major}; the labs need ${majorMin}${majorMax === majorMin ? '' : upTo}: ${INSTALL_HINT}, and set JAVA_HOME`,
+    `${unsuitable.program} is Java ${unsuitable.major}; the labs need ${majorMin}${majorMax === majorMin ? '' : upTo}: ${advice}`,
   );
 }
 
-export interface DistributionSearch {
-  /** The environment variable with the distribution's folder, such as `KAFKA_HOME`. */
-  readonly variable: string;
-  /** The subfolder with the jars, such as `libs`. */
-  readonly jarsIn: string;
-  /** Matches the name of the server's own jar. The first group is the version. */
-  readonly mainJar: RegExp;
-  readonly versionMin: string;
-  /** How to get the distribution. */
-  readonly installHint: string;
-}
+/** The names in a folder, sorted; none if it is no folder. */
+export const entriesOf = (folder: string) =>
+  statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder).sort() : [];
 
-export interface Distribution {
-  readonly home: string;
-  readonly version: string;
-  /** Absolute paths, sorted. */
-  readonly jars: readonly string[];
-}
+const binFoldersBelow = (root: string) =>
+  entriesOf(root).flatMap((name) => [
+    join(root, name, 'bin'),
+    join(root, name, 'Contents', 'Home', 'bin'),
+  ]);
 
-/** Adds to an install hint the script that fetches a system's jars. Only a checkout has it. */
-export function withSetupScript(installHint: string, system: string): string {
-  const script = `scripts/setup/${system}-home.sh`;
-  if (!existsSync(join(ROOT, script))) return installHint;
-  return `${installHint}; or let Maven fetch it: sh ${script} DIR`;
-}
-
-/** @throws {Error} that says what is missing and how to get it */
-export function findDistribution(
-  { variable, jarsIn, mainJar, versionMin, installHint }: DistributionSearch,
-  env: NodeJS.ProcessEnv = process.env,
-): Distribution {
-  const configured = env[variable];
-  if (!configured) throw new Error(`${variable} is not set: ${installHint}`);
-  const folder = resolve(configured, jarsIn);
-  const names = existsSync(folder) ? readdirSync(folder).sort() : [];
-  const version = names.map((name) => mainJar.exec(name)?.[1]).find(Boolean);
-  if (version === undefined)
-    throw new Error(
-      `${variable} is ${configured}, which has no jar of the server in ${jarsIn}/: ${installHint}`,
-    );
-  if (version.localeCompare(versionMin, 'en', { numeric: true }) < 0)
-    throw new Error(
-      `${variable} has version ${version}; the labs need ${versionMin} or newer: ${installHint}`,
-    );
-  const jars = names.filter((name) => name.endsWith('.jar')).map((name) => join(folder, name));
-  return { home: resolve(configured), version, jars };
+/** Undefined if the program does not tell its version. */
+async function inspectJava(program: string): Promise<Java | undefined> {
+  const { stderr } = await runUtility(program, ['-version']);
+  const version = /version "([^"]+)"/.exec(stderr)?.[1];
+  if (version === undefined) return undefined;
+  // Java 8 calls itself 1.8.
+  return { program, version, major: Number.parseInt(version.replace(/^1\./, ''), 10) };
 }
 
 export interface JvmOptions {

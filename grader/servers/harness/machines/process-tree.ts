@@ -43,8 +43,15 @@ function cwdOf(pid: string): string {
   }
 }
 
+/** Runs `ps`, whose output otherwise depends on the user's time zone, language and terminal. */
+function ps(args: readonly string[]): string {
+  // In the locale C, it would escape the letters of a path that are not ASCII.
+  const env = { PATH: process.env.PATH, TZ: 'UTC', LC_ALL: 'en_US.UTF-8' };
+  return execFileSync('ps', ['-ww', ...args], { encoding: 'utf8', env, maxBuffer: Infinity });
+}
+
 function fromPs(): ProcessInfo[] {
-  const output = execFileSync('ps', ['-axo', 'pid=,ppid=,stat=,command='], { encoding: 'utf8' });
+  const output = ps(['-axo', 'pid=,ppid=,stat=,command=']);
   return output.split('\n').flatMap((line) => {
     const [, pid, parent, state, command] = /^\s*(\d+)\s+(\d+)\s+(\S+)\s+(.*)$/.exec(line) ?? [];
     if (pid === undefined || state?.startsWith('Z')) return [];
@@ -69,8 +76,9 @@ export function startTimeOf(pid: number): string | undefined {
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
       return fields[0] === 'Z' ? undefined : fields[19];
     }
-    const text = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8' });
-    return text.trim() || undefined;
+    const [state = 'Z', ...start] =
+      ps(['-o', 'stat=,lstart=', '-p', String(pid)]).match(/\S+/g) ?? [];
+    return state.startsWith('Z') ? undefined : start.join(' ');
   } catch {
     return undefined;
   }

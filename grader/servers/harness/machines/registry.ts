@@ -18,7 +18,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { ROOT } from '../../../os/paths.ts';
 import { InfrastructureError } from '../../wait.ts';
 import { removeDisks } from './disks.ts';
@@ -106,20 +106,27 @@ export function removeFolder(folder: string): void {
   }
   removeSegmentsOf(killed);
   removeDisks(folder);
-  if (existsSync(join(folder, CONTAINERS_FILE))) removeContainers(basename(folder));
+  if (existsSync(join(folder, CONTAINERS_FILE)))
+    for (const command of containerCommands()) removeContainers(command, basename(folder));
   rmSync(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
 }
 
-/** Uses the `docker` command synchronously, as this may be the last thing that a process does. */
-function removeContainers(cluster: string): void {
+/** The programs on the PATH that can remove containers. Either may be the engine in use. */
+export const containerCommands = (): string[] =>
+  ['docker', 'podman'].filter((name) =>
+    (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, name))),
+  );
+
+/** Uses a command and not the API, as this may be the last thing that a process does. */
+function removeContainers(command: string, cluster: string): void {
   const filter = `label=${CLUSTER_LABEL}=${cluster}`;
-  const { stdout } = runUtilitySync('docker', ['ps', '-aq', '--filter', filter]);
+  const { stdout } = runUtilitySync(command, ['ps', '-aq', '--filter', filter]);
   const ids = stdout.split('\n').filter(Boolean);
   if (ids.length === 0) return;
   // Files of the image's server user can only be removed from inside a container.
   const clear = ['-u', 'root', ids[0] ?? '', 'sh', '-c', `rm -rf ${SHARED_FOLDER}/*`];
-  runUtilitySync('docker', ['exec', ...clear]);
-  runUtilitySync('docker', ['rm', '-f', '-v', ...ids]);
+  runUtilitySync(command, ['exec', ...clear]);
+  runUtilitySync(command, ['rm', '-f', '-v', ...ids]);
 }
 
 /** The processes that name this folder on their command line or work in it, and their children. */

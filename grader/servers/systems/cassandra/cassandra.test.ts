@@ -9,16 +9,13 @@ import { parseCallerAddress } from './handshake.ts';
 import { checkTool, findCassandra } from './installation.ts';
 import { applySettings } from './settings.ts';
 
-test('a distribution that is missing, or of another series, is refused with advice', async () => {
-  await expect(findCassandra({})).rejects.toThrowErrorMatchingInlineSnapshot(
-    `[Error: CASSANDRA_HOME is not set: unpack Cassandra 5.0 from cassandra.apache.org, and export CASSANDRA_HOME=/its/folder; or let Maven fetch it: sh scripts/setup/cassandra-home.sh DIR]`,
-  );
+test('a distribution of another series is refused with advice', async () => {
   const home = mkdtempSync(join(tmpdir(), 'faultlab-cassandra-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   mkdirSync(join(home, 'lib'));
   writeFileSync(join(home, 'lib', 'apache-cassandra-6.0.1.jar'), '');
-  await expect(findCassandra({ CASSANDRA_HOME: home })).rejects.toThrowErrorMatchingInlineSnapshot(
-    `[Error: CASSANDRA_HOME has version 6.0.1; the labs need 5.0: unpack Cassandra 5.0 from cassandra.apache.org, and export CASSANDRA_HOME=/its/folder; or let Maven fetch it: sh scripts/setup/cassandra-home.sh DIR]`,
+  await expect(findCassandra({ CASSANDRA_HOME: home })).rejects.toThrow(
+    `${home} has version 6.0.1; the labs need 5.0: `,
   );
 });
 

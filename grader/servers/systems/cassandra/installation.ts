@@ -4,20 +4,19 @@
  */
 import { delimiter, dirname, join } from 'node:path';
 import { ServerError } from '../../common.ts';
-import type { Installation, ToolCall } from '../../harness/machines/installation.ts';
 import {
   type Distribution,
+  defaultHomesOf,
   findDistribution,
-  findJava,
-  type Java,
-  quickJvmFlags,
-  withSetupScript,
-} from '../../harness/machines/java.ts';
+  withOtherSources,
+} from '../../harness/machines/distribution.ts';
+import type { Installation, ToolCall } from '../../harness/machines/installation.ts';
+import { findJava, type Java, quickJvmFlags } from '../../harness/machines/java.ts';
 import type { Address, Machine } from '../../harness/machines/machine.ts';
 import { BASE_PROPERTIES, propertyFlags } from './conf.ts';
 import { loadDriver } from './session.ts';
 
-const INSTALL_HINT = withSetupScript(
+const INSTALL_HINT = withOtherSources(
   'unpack Cassandra 5.0 from cassandra.apache.org, and export CASSANDRA_HOME=/its/folder',
   'cassandra',
 );
@@ -59,6 +58,7 @@ export async function findCassandra(env = process.env): Promise<CassandraProgram
   const distribution = findDistribution(
     {
       variable: 'CASSANDRA_HOME',
+      defaultHomes: defaultHomesOf('cassandra'),
       jarsIn: 'lib',
       mainJar: /^apache-cassandra-(\d.*)\.jar$/,
       versionMin: '5.0',
@@ -69,7 +69,7 @@ export async function findCassandra(env = process.env): Promise<CassandraProgram
   // LabNode.java is written against the classes of this series.
   if (!distribution.version.startsWith('5.0.'))
     throw new Error(
-      `CASSANDRA_HOME has version ${distribution.version}; the labs need 5.0: ${INSTALL_HINT}`,
+      `${distribution.home} has version ${distribution.version}; the labs need 5.0: ${INSTALL_HINT}`,
     );
   const java = await findJava({ majorMin: 17, majorMax: 17 }, env);
   await loadDriver();

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ImagePrograms, imageBackend } from '../../harness/containers/image-backend.ts';
+import { adviceFor } from '../../harness/machines/install-advice.ts';
 import { findPrograms, type Installation } from '../../harness/machines/installation.ts';
 import { localBackend } from '../../harness/machines/local.ts';
 
@@ -17,7 +18,11 @@ export const backends = {
     const { folder, version } = await findPrograms({
       ...REQUIREMENTS,
       variable: 'FAULTLAB_ETCD_BIN',
-      installHint: 'apt-get install etcd-server etcd-client, brew install etcd',
+      advice: adviceFor({
+        apt: 'etcd-server etcd-client',
+        brew: 'etcd',
+        download: 'unpack a release from etcd.io',
+      }),
     });
     const tools = new Set(TOOLS.filter((tool) => existsSync(join(folder, tool))));
     return localBackend(installationOf({ folder, version, tools }));

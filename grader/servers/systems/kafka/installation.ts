@@ -3,15 +3,14 @@
  * used.
  */
 import { delimiter, dirname } from 'node:path';
-import type { Installation } from '../../harness/machines/installation.ts';
 import {
   type Distribution,
+  defaultHomesOf,
   findDistribution,
-  findJava,
-  type Java,
-  quickJvmFlags,
-  withSetupScript,
-} from '../../harness/machines/java.ts';
+  withOtherSources,
+} from '../../harness/machines/distribution.ts';
+import type { Installation } from '../../harness/machines/installation.ts';
+import { findJava, type Java, quickJvmFlags } from '../../harness/machines/java.ts';
 import { loadLibrary } from './channel.ts';
 
 export interface Kafka extends Distribution {
@@ -22,12 +21,13 @@ export interface Kafka extends Distribution {
 export async function findKafka(): Promise<Kafka> {
   const distribution = findDistribution({
     variable: 'KAFKA_HOME',
+    defaultHomes: defaultHomesOf('kafka'),
     jarsIn: 'libs',
     mainJar: /^kafka_[\d.]+-([\d.]+)\.jar$/,
     // Since 4.1 a new cluster tracks eligible leader replicas, which changes who may be elected.
     versionMin: '4.1',
-    installHint: withSetupScript(
-      'install Java 17, unpack the binary download of kafka.apache.org, and export KAFKA_HOME=/that/folder',
+    installHint: withOtherSources(
+      'unpack the binary download of kafka.apache.org, and export KAFKA_HOME=/that/folder',
       'kafka',
     ),
   });

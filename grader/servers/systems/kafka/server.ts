@@ -20,7 +20,7 @@ import { WRITES } from './writes.ts';
 export const STARTUP_WAIT = { withinMs: 120_000, everyMs: 100 };
 const IDENTITY_FILE = 'meta.properties';
 
-/** The class behind each script of a distribution. */
+/** The class behind each script of a distribution, in the oldest version that is supported. */
 const TOOLS = new Map([
   ['kafka-topics', 'org.apache.kafka.tools.TopicCommand'],
   ['kafka-configs', 'kafka.admin.ConfigCommand'],
@@ -74,7 +74,7 @@ export class KafkaServer extends Server {
     if (await this.#isFormatted())
       throw new ServerError(`the disk of ${this.name} is formatted already, so nothing was done`);
     const args = ['format', '--cluster-id', this.#clusterId, '--config', this.#settingsFile];
-    const { exitCode, output } = await super.run('java', 'kafka.tools.StorageTool', ...args);
+    const { exitCode, output } = await this.#runClass('kafka.tools.StorageTool', args);
     if (exitCode !== 0)
       throw new ServerError(`${this.name}: kafka-storage: ${firstOf(output.split('\n'))}`);
   }
@@ -130,13 +130,11 @@ export class KafkaServer extends Server {
       if (!this.isBroker) throw new ServerError(`${this.name} is only a controller: ask a broker`);
       if (!(await this.isRunning()))
         throw new ServerError(`${this.name} is down: start it, or ask another broker`);
-      return super.run(
-        'java',
-        tool,
+      return this.#runClass(tool, [
         '--bootstrap-server',
         hostAndPort(this.machine.address),
         ...args,
-      );
+      ]);
     }
     const message = `there is no program "${program}" on ${this.name}: Kafka here has ${[...TOOLS.keys()].join(', ')}`;
     if (program === 'java') throw new ServerError(message);
@@ -146,6 +144,13 @@ export class KafkaServer extends Server {
       // options.
       throw /^-/.test(program) ? new ProgramNotFoundError(message) : new ServerError(message);
     });
+  }
+
+  /** Kafka moves its tools from Scala to Java one by one, and each gets a new package then. */
+  async #runClass(name: string, args: readonly string[]): Promise<ToolResult> {
+    const result = await super.run('java', name, ...args);
+    if (!result.output.includes(`ClassNotFoundException: ${name}`)) return result;
+    return super.run('java', name.replace(/^.*\./, 'org.apache.kafka.tools.'), ...args);
   }
 
   operations(): Operations {

@@ -16,6 +16,8 @@ const INSTALL_ROOTS = [
   '/opt/homebrew/opt',
   '/usr/local/opt',
   '/Library/PostgreSQL',
+  '/Applications/Postgres.app/Contents/Versions',
+  '/usr',
 ];
 
 async function candidates(): Promise<string[]> {
@@ -28,12 +30,11 @@ async function candidates(): Promise<string[]> {
   );
   const installed = INSTALL_ROOTS.filter((root) => existsSync(root)).flatMap((root) =>
     readdirSync(root)
-      .filter((name) => /^(postgresql@?)?\d*$/.test(name))
+      .filter((name) => /^(postgresql@?|pgsql-)?\d*$/.test(name))
       .sort((a, b) => Number(b.replace(/\D/g, '')) - Number(a.replace(/\D/g, '')))
       .map((name) => join(root, name, 'bin')),
   );
-  const others = ['/usr/pgsql-17/bin', '/usr/pgsql-16/bin', '/usr/pgsql-15/bin'];
-  return [...configured, ...installed, ...others, ...PATH.split(delimiter)];
+  return [...configured, ...installed, ...PATH.split(delimiter)];
 }
 
 /** The folders that have a server, in order of preference. Their versions are not checked. */

@@ -4,7 +4,8 @@
  *
  * A node that starts as a master does not serve for two seconds, and no setting changes that. So
  * each master starts as the replica of a placeholder, which exists only in that file. It takes over
- * at once, and the placeholder is forgotten.
+ * at once, and the placeholder is forgotten. Valkey does not serve while a placeholder owns slots, so
+ * it takes the usual time.
  */
 import type { Address } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
@@ -36,9 +37,13 @@ export async function bootstrap(
     const node = nodeAt(config);
     await node.provide('nodes.conf', nodesConfOf(config, configs));
     await node.start();
-    await waitUntilServing(node);
   };
   await Promise.all(masters.map(start));
+  const usualWaitEndsAtMs = performance.now() + WRITABLE_DELAY_MS;
+  for (const node of masters.map(nodeAt)) {
+    const isDue = async () => performance.now() > usualWaitEndsAtMs || node.isServing();
+    await waitFor(`${node.name} to serve as a replica`, isDue, FAST_POLL);
+  }
   // Take over one at a time, so that each master gets the next epoch.
   for (const config of masters) await takeOver(nodeAt(config), masters.map(nodeAt));
   for (const node of masters.map(nodeAt))

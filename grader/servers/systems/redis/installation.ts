@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ImagePrograms, imageBackend } from '../../harness/containers/image-backend.ts';
+import { adviceFor } from '../../harness/machines/install-advice.ts';
 import { findPrograms, type Installation } from '../../harness/machines/installation.ts';
 import { localBackend } from '../../harness/machines/local.ts';
 
@@ -17,7 +18,11 @@ export const backends = {
     const programs = await findPrograms({
       ...REQUIREMENTS,
       variable: 'FAULTLAB_REDIS_BIN',
-      installHint: 'apt-get install redis-server, brew install redis',
+      advice: adviceFor({
+        apt: 'redis-server',
+        brew: 'redis',
+        download: 'install a release from redis.io or valkey.io',
+      }),
     });
     return localBackend(installationOf({ ...programs, tools: new Set(TOOLS) }));
   },

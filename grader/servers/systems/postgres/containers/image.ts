@@ -1,5 +1,9 @@
 /** Checks that the PostgreSQL image has the programs that the labs need, and can reach the host. */
-import { connectToDocker, requireImage } from '../../../harness/containers/docker.ts';
+import {
+  connectToDocker,
+  requireBindMounts,
+  requireImage,
+} from '../../../harness/containers/docker.ts';
 import {
   claimFolder,
   markHasContainers,
@@ -23,10 +27,11 @@ export interface PostgresImage {
   readonly hostRoute: HostRoute;
 }
 
-/** @throws {Error} that says whether Docker, the image, a program or the route is missing */
+/** @throws {Error} that says whether Docker, the image, a mount, a program or the route is missing */
 export async function inspectPostgresImage(): Promise<PostgresImage> {
   const name = process.env.FAULTLAB_PG_IMAGE || DEFAULT_IMAGE;
   const id = await requireImage(name, 'FAULTLAB_PG_IMAGE');
+  await requireBindMounts(name);
   const bridge = await (await connectToDocker()).getNetwork('bridge').inspect();
   const { probe, ...hostRoute } = await findHostRoute(bridge.IPAM?.Config?.[0]);
 
@@ -41,7 +46,7 @@ export async function inspectPostgresImage(): Promise<PostgresImage> {
   if (version === undefined || !output.includes('/initdb')) {
     throw new Error(`${name} has no postgres and initdb on its PATH: set FAULTLAB_PG_IMAGE`);
   }
-  checkVersion(version, name);
+  checkVersion(version, name, 'set FAULTLAB_PG_IMAGE');
   if (!probe.wasReached()) {
     throw new Error(
       `containers do not reach this machine at ${hostRoute.proxyAddress}, which the labs need for the network between servers: install PostgreSQL on it instead, or let Docker's containers connect to it`,

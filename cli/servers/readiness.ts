@@ -1,0 +1,37 @@
+/** Which labs on real servers can run on this machine, and what the others lack. */
+import { type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
+import { findBackend, missingCapabilities, requirementsOf } from '../../grader/servers/backend.ts';
+import type { Backend, Capability } from '../../grader/servers/harness/machines/machine.ts';
+import type { Installable } from '../../grader/servers/install-script.ts';
+
+const DISKS = 'disk-limit';
+
+export type Readiness =
+  | { readonly type: 'ready'; readonly backend: Backend }
+  | { readonly type: 'lacking'; readonly missing: readonly Capability[] }
+  | { readonly type: 'no backend'; readonly reason: string };
+
+/** Chooses the backend as a grading does. */
+export async function readinessOf(lab: ServerLab): Promise<Readiness> {
+  const requires = requirementsOf(scenariosOf(lab));
+  try {
+    const backend = await findBackend(lab.on, requires);
+    const missing = missingCapabilities(backend, requires);
+    return missing.length === 0 ? { type: 'ready', backend } : { type: 'lacking', missing };
+  } catch (error) {
+    return { type: 'no backend', reason: (error as Error).message };
+  }
+}
+
+/** What must be installed so that this lab can run. */
+export async function installablesOf(lab: ServerLab): Promise<Installable[]> {
+  const readiness = await readinessOf(lab);
+  if (readiness.type === 'ready') return [];
+  const lacking =
+    readiness.type === 'lacking' ? readiness.missing : requirementsOf(scenariosOf(lab));
+  const needsSystem = readiness.type === 'no backend' || lacking.some((name) => name !== DISKS);
+  return [
+    ...(needsSystem ? [lab.on] : []),
+    ...(lacking.includes(DISKS) ? (['postgres-image'] as const) : []),
+  ];
+}

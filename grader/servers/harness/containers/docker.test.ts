@@ -1,0 +1,44 @@
+/** The checks of a Docker engine. Skipped without one that has PostgreSQL's image. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { ROOT } from '../../../os/root.ts';
+
+const succeeds = async (file: string, ...args: string[]) =>
+  !(await execa(file, args, { reject: false })).failed;
+
+const image = process.env.FAULTLAB_PG_IMAGE;
+const hasImage = image !== undefined && (await succeeds('docker', 'image', 'inspect', image));
+if (!hasImage) console.warn('skipped: Docker has no image FAULTLAB_PG_IMAGE');
+
+/** What `lab doctor` says of a lab in containers. `prefix` is a command that starts it. */
+async function doctor(prefix: readonly string[], env: Record<string, string>): Promise<string> {
+  const [file = '', ...args] = [...prefix, process.execPath, join(ROOT, 'bin', 'lab.mjs')];
+  const { stdout, exitCode } = await execa(file, [...args, 'doctor', 'postgres-lag'], {
+    env: { FAULTLAB_BACKEND: 'containers', ...env },
+    reject: false,
+  });
+  expect(exitCode).toBe(3);
+  return stdout.replaceAll(/\s+/g, ' ');
+}
+
+describe.skipIf(!hasImage)('containers are refused', { tags: ['long'] }, async () => {
+  const canMount = hasImage && (await succeeds('unshare', '--mount', 'true'));
+
+  test.skipIf(!canMount)('if they do not see the folder of the clusters', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'faultlab-unshared-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    // Docker sees a mount of another namespace no more than it sees the host from a virtual machine.
+    const script = 'mount -t tmpfs none "$0" && exec "$@"';
+    const prefix = ['unshare', '--mount', 'sh', '-c', script, folder];
+    expect(await doctor(prefix, { FAULTLAB_STATE: folder })).toContain(
+      'set FAULTLAB_STATE to a folder that Docker shares',
+    );
+  });
+
+  test('if no command could remove them', async () => {
+    expect(await doctor([], { PATH: '' })).toContain('neither docker nor podman is on the PATH');
+  });
+});

@@ -1,0 +1,45 @@
+/**
+ * Says how to get a program on this machine. The advice depends on the cause: a distribution whose
+ * package is too old has no newer one, so it must not be named again.
+ */
+import { existsSync } from 'node:fs';
+
+export type PackageManager = 'apt' | 'brew';
+
+/** Homebrew links each formula into one of these: on Apple's processors, and on Intel's. */
+export const HOMEBREW_ROOTS = ['/opt/homebrew/opt', '/usr/local/opt'];
+
+export interface ProgramSources {
+  /** The packages of Debian and Ubuntu. */
+  readonly apt: string;
+  /** Homebrew's formula. It is always current. */
+  readonly brew: string;
+  /** How to get a current version from its makers. */
+  readonly download: string;
+}
+
+export interface InstallAdvice {
+  readonly ifMissing: string;
+  readonly ifTooOld: string;
+}
+
+/** The package manager of this machine, if the advice knows it. */
+export function localPackageManager(): PackageManager | 'other' {
+  if (process.platform === 'darwin') return 'brew';
+  return existsSync('/etc/debian_version') ? 'apt' : 'other';
+}
+
+export function adviceFor(
+  { apt, brew, download }: ProgramSources,
+  manager = localPackageManager(),
+): InstallAdvice {
+  if (manager === 'brew')
+    return { ifMissing: `brew install ${brew}`, ifTooOld: `brew install ${brew}` };
+  return {
+    ifMissing:
+      manager === 'apt'
+        ? `apt-get install ${apt}`
+        : `install your system's package, or ${download}`,
+    ifTooOld: download,
+  };
+}

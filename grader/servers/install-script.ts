@@ -1,0 +1,55 @@
+/**
+ * The shell script that installs systems on Debian or Ubuntu. The templates for grading platforms
+ * run it, so that none of them has to know what a lab needs.
+ */
+import { join } from 'node:path';
+import { ROOT } from '../os/root.ts';
+import type { SystemName } from './systems.ts';
+
+/** A system, or what lets a user other than root fill PostgreSQL's disks. */
+export type Installable = SystemName | 'postgres-image';
+
+const quoted = (word: string) => `'${word.replaceAll("'", `'\\''`)}'`;
+
+/** `findDistribution` looks in `/opt`. */
+const fetchJars = (system: string) =>
+  `sh ${quoted(join(ROOT, 'scripts', 'setup', `${system}-home.sh`))} /opt/${system}`;
+
+const REDIS = ['add redis-server'];
+
+const STEPS: Readonly<Record<Installable, readonly string[]>> = {
+  postgres: [
+    `major=$(apt-cache policy postgresql | sed -n 's/^ *Candidate: \\([0-9]*\\).*/\\1/p')`,
+    'if [ "$major" -lt 15 ]; then',
+    "  # This adds the repository of PostgreSQL's makers.",
+    '  add postgresql-common ca-certificates gnupg',
+    '  echo | /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh',
+    'fi',
+    'add postgresql',
+  ],
+  'postgres-image': ['if command -v docker; then docker pull postgres:17-alpine; fi'],
+  etcd: ['add etcd-server etcd-client'],
+  redis: REDIS,
+  'redis-cluster': REDIS,
+  kafka: [
+    'add openjdk-17-jre-headless || add default-jre-headless',
+    'add maven',
+    fetchJars('kafka'),
+  ],
+  cassandra: ['add openjdk-17-jre-headless maven', fetchJars('cassandra')],
+};
+
+/** The lines of the script; none if nothing is to be installed. It must be run as root. */
+export function installScript(wanted: readonly Installable[]): string[] {
+  if (wanted.length === 0) return [];
+  const steps = [...new Set(wanted.map((name) => STEPS[name]))].flat();
+  return [
+    'set -eu',
+    'export DEBIAN_FRONTEND=noninteractive LC_ALL=C',
+    'add() { apt-get install --yes --no-install-recommends "$@"; }',
+    '# This script may come through a pipe, from which no program must read.',
+    '{',
+    ...['apt-get update', ...steps].map((line) => `  ${line}`),
+    '} < /dev/null',
+  ];
+}

@@ -1,0 +1,27 @@
+/**
+ * The helpers that labs share, imported as `faultlab/kit` by a lab outside the course. The labs of
+ * the course import the single files, so that a change to one helper makes only their suites due.
+ */
+export * from './benchmarks.ts';
+export * from './calls.ts';
+export * from './cases.ts';
+export * from './clients.ts';
+export * from './episodes.ts';
+export * from './etcd.ts';
+export * from './event-swarm.ts';
+export * from './exchanges.ts';
+export * from './faults.ts';
+export * from './files.ts';
+export * from './format.ts';
+export * from './history.ts';
+export * from './log-picture.ts';
+export * from './nodes.ts';
+export * from './outages.ts';
+export * from './plans.ts';
+export * from './raft-picture.ts';
+export * from './redis.ts';
+export * from './short-histories.ts';
+export * from './state-machines.ts';
+export * from './store-diagnosis.ts';
+export * from './store-results.ts';
+export * from './store-trace.ts';
