@@ -1,38 +1,52 @@
-/** The worker processes of bulk runs: one per core, each taking the next job when it is free. */
+/** The worker processes of bulk runs: one per core, each taking the next item when it is free. */
 import { availableParallelism } from 'node:os';
+import { BYTES_PER_MB } from '../os/limits.ts';
 import { BULK_WORKER_FILE } from '../os/paths.ts';
-import { WorkerProcess } from '../os/worker-process.ts';
+import { OUT_OF_MEMORY, WorkerProcess } from '../os/worker-process.ts';
 import { SIMULATION_FLAGS } from '../realm/flags.ts';
 
-/** The result of a job, or why there is none: the process that ran it has ended. */
-export type JobOutcome<Result> = { readonly result: Result } | { readonly lost: string };
+/**
+ * This is well above the limit of a grading, as a worker here also keeps traces and source maps. So
+ * a program that exceeds it in a new worker would fail a grading, too.
+ */
+const BULK_MEMORY_MB_MAX = 1200;
 
-export interface PoolWork<Item, Job, Result> {
-  readonly items: readonly Item[];
-  /** Called just before the job starts, so it can use the outcomes of earlier jobs. */
-  readonly jobOf: (item: Item) => Job;
-  readonly onDone: (item: Item, outcome: JobOutcome<Result>) => void;
-}
+export type JobOutcome<Result> =
+  | { readonly type: 'result'; readonly result: Result }
+  /** The process has ended, and the next job gets a new one. */
+  | { readonly type: 'lost'; readonly why: string }
+  | { readonly type: 'out of memory'; readonly why: string };
 
-/** Runs a job of `bulk-worker.ts` for each item. @throws {Error} when a job throws */
-export async function runInPool<Item, Job extends object, Result>({
-  items,
-  jobOf,
-  onDone,
-}: PoolWork<Item, Job, Result>): Promise<void> {
+/** Runs a job of `bulk-worker.ts`. @throws {Error} when the job throws */
+export type RunJob<Job, Result> = (job: Job) => Promise<JobOutcome<Result>>;
+
+/** Calls `work` for each item, with a worker of its own for as long as that takes. */
+export async function runInPool<Item, Job extends object, Result>(
+  items: readonly Item[],
+  work: (item: Item, run: RunJob<Job, Result>) => Promise<void>,
+): Promise<void> {
   const queue = items.values();
   const drainQueue = async () => {
     const worker = new WorkerProcess<Job, Result>({
       file: BULK_WORKER_FILE,
-      execArgv: ['--enable-source-maps', ...SIMULATION_FLAGS],
+      // V8 collects garbage more eagerly when its heap has a limit. The process reaches its own first.
+      execArgv: [
+        '--enable-source-maps',
+        `--max-old-space-size=${BULK_MEMORY_MB_MAX}`,
+        ...SIMULATION_FLAGS,
+      ],
+      rssBytesMax: BULK_MEMORY_MB_MAX * BYTES_PER_MB,
     });
+    const run: RunJob<Job, Result> = async (job) => {
+      const outcome = await worker.run(job);
+      if (outcome.type === 'error') throw new Error(outcome.stack);
+      if (outcome.type === 'result') return outcome;
+      if (outcome.cause === OUT_OF_MEMORY)
+        return { type: 'out of memory', why: `it needed more than ${BULK_MEMORY_MB_MAX} MB` };
+      return { type: 'lost', why: `the process that ran it ended with ${outcome.cause}` };
+    };
     try {
-      for (const item of queue) {
-        const outcome = await worker.run(jobOf(item));
-        if (outcome.type === 'error') throw new Error(outcome.stack);
-        if (outcome.type === 'result') onDone(item, outcome);
-        else onDone(item, { lost: `the process that ran it ended with ${outcome.cause}` });
-      }
+      for (const item of queue) await work(item, run);
     } finally {
       worker.kill();
     }

@@ -58,3 +58,17 @@ test('a busy worker does not outlive its parent', async () => {
   };
   await expect.poll(isRunning, { timeout: 60_000 }).toBe(false);
 });
+
+test('a program that fills the memory fails, and costs no other task', {
+  tags: ['long'],
+}, async () => {
+  const replace = 'const all = []; for (;;) all.push(new Uint8Array(1e8).fill(1));';
+  const greedy = {
+    ...task,
+    edit: [{ file: 'server.ts', find: '', replace: `${replace} export default class {}` }],
+  };
+  const failures = new Map<object, unknown>();
+  await runTasks([greedy, task], (done, [cell]) => failures.set(done, cell?.failures));
+  expect(failures.get(task)).toEqual([]);
+  expect(failures.get(greedy)).toMatchObject([{ verdict: 'failed', ruleId: 'out-of-memory' }]);
+});

@@ -9,7 +9,8 @@ import { loadLab } from '../lab/load.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { solutionFolder } from '../os/paths.ts';
 import { openSession } from '../runners/simulation/open.ts';
-import { runInPool } from './bulk-pool.ts';
+import { OUT_OF_MEMORY } from '../runners/simulation/runaways.ts';
+import { type RunJob, runInPool } from './bulk-pool.ts';
 
 export interface BadSeed {
   readonly seed: number;
@@ -65,12 +66,32 @@ export async function runTask(task: BulkTask): Promise<ScenarioOutcome[]> {
   return outcomes;
 }
 
-/** The outcomes of a task whose worker process died. */
-function lostOutcomes({ scenarios }: BulkTask, evidence: string): ScenarioOutcome[] {
-  return scenarios.map(({ id, seeds, firstSeed: seed = 1 }) => {
-    const failure: BadSeed = { seed, verdict: 'undecided', ruleId: 'process-ended', evidence };
-    return { scenario: id, seeds, failures: [failure] };
-  });
+/** Runs a task in a worker, and makes outcomes of its death. */
+async function outcomesOf(
+  task: BulkTask,
+  run: RunJob<BulkTask, ScenarioOutcome[]>,
+  { isInNewWorker = false } = {},
+): Promise<ScenarioOutcome[]> {
+  const outcome = await run(task);
+  if (outcome.type === 'result') return outcome.result;
+  const isOutOfMemory = outcome.type === 'out of memory';
+  if (isOutOfMemory && !(isInNewWorker && task.scenarios.length === 1)) {
+    // Earlier tasks may have filled the worker, and only some scenarios may need so much.
+    const outcomes: ScenarioOutcome[] = [];
+    for (const [i, scenario] of task.scenarios.entries()) {
+      const alone = { ...task, scenarios: [scenario] };
+      outcomes.push(...(await outcomesOf(alone, run, { isInNewWorker: i === 0 })));
+    }
+    return outcomes;
+  }
+  const failure = isOutOfMemory
+    ? ({ verdict: 'failed', ruleId: OUT_OF_MEMORY.ruleId } as const)
+    : ({ verdict: 'undecided', ruleId: 'process-ended' } as const);
+  return task.scenarios.map(({ id, seeds, firstSeed: seed = 1 }) => ({
+    scenario: id,
+    seeds,
+    failures: [{ ...failure, seed, evidence: `with this seed or a later one, ${outcome.why}` }],
+  }));
 }
 
 /**
@@ -81,10 +102,7 @@ export async function runTasks<T extends BulkTask>(
   tasks: readonly T[],
   onDone: (task: T, outcomes: readonly ScenarioOutcome[]) => void,
 ): Promise<void> {
-  await runInPool<T, BulkTask, ScenarioOutcome[]>({
-    items: tasks,
-    jobOf: (task) => task,
-    onDone: (task, outcome) =>
-      onDone(task, 'result' in outcome ? outcome.result : lostOutcomes(task, outcome.lost)),
-  });
+  await runInPool<T, BulkTask, ScenarioOutcome[]>(tasks, async (task, run) =>
+    onDone(task, await outcomesOf(task, run)),
+  );
 }

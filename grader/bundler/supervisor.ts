@@ -3,8 +3,8 @@
  * crash, hang or run out of memory. In that case esbuild is restarted, and the problem names the
  * file that it failed on.
  */
-import { readFileSync } from 'node:fs';
 import { stop } from 'esbuild';
+import { memoryGaugeOfChildren } from '../os/process-memory.ts';
 import { bundle, bundleBoot, CompilerLimitError, compileFileAlone } from './bundle.ts';
 import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 
@@ -62,6 +62,7 @@ function compilerLimitProblem(where: string, error: unknown): BundleResult {
 async function withLimits<T>(work: () => Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
+    const esbuildBytes = memoryGaugeOfChildren('esbuild');
     let polls = 0;
     timer = setInterval(() => {
       if (++polls > POLLS_MAX) reject(new CompilerLimitError('takes seconds to compile'));
@@ -79,22 +80,5 @@ async function withLimits<T>(work: () => Promise<T>): Promise<T> {
       : new CompilerLimitError('makes it crash, as deep nesting does');
   } finally {
     clearInterval(timer);
-  }
-}
-
-/** Resident memory of the esbuild that this process has started, on Linux; 0 elsewhere. */
-function esbuildBytes(): number {
-  const { pid } = process;
-  try {
-    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ');
-    const esbuildPids = children.filter(
-      (child) => readFileSync(`/proc/${child}/comm`, 'utf8').trim() === 'esbuild',
-    );
-    const pages = esbuildPids.map(
-      (child) => readFileSync(`/proc/${child}/statm`, 'utf8').split(' ')[1],
-    );
-    return pages.reduce((sum, count) => sum + Number(count) * 4096, 0);
-  } catch {
-    return 0;
   }
 }

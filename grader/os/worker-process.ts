@@ -5,6 +5,11 @@
  * The parent uses {@link WorkerProcess}; the child's entry point calls {@link serveProcessJobs}.
  */
 import { type ChildProcess, type ForkOptions, fork, type Serializable } from 'node:child_process';
+import { memoryGaugeOf } from './process-memory.ts';
+
+/** The `cause` of a child that was killed at `rssBytesMax`. */
+export const OUT_OF_MEMORY = 'too much memory';
+const MEMORY_POLL_INTERVAL_MS = 50;
 
 export interface ProcessOptions
   extends Pick<ForkOptions, 'execArgv' | 'env' | 'stdio' | 'detached'> {
@@ -15,6 +20,8 @@ export interface ProcessOptions
    * the time during which the machine sleeps does not count. @default no limit
    */
   readonly timeoutSeconds?: number;
+  /** The child is killed when it has more resident memory. @default no limit */
+  readonly rssBytesMax?: number;
 }
 
 export type ProcessOutcome<Result> =
@@ -69,7 +76,7 @@ export class WorkerProcess<Job extends Serializable, Result> {
     let child = this.#child;
     // The child may have died while it was idle.
     if (!child?.connected) {
-      const { file, timeoutSeconds: _, ...forkOptions } = this.#options;
+      const { file, timeoutSeconds, rssBytesMax, ...forkOptions } = this.#options;
       child = fork(file, [], forkOptions);
       this.#child = child;
       const greeting = await this.#nextMessage(child, 'start');
@@ -90,10 +97,11 @@ export class WorkerProcess<Job extends Serializable, Result> {
     child: ChildProcess,
     during: ProcessLost['during'],
   ): Promise<ChildMessage<Result> | ProcessLost> {
-    const { timeoutSeconds = Infinity } = this.#options;
+    const { timeoutSeconds = Infinity, rssBytesMax } = this.#options;
     return new Promise((resolve) => {
       const settle = (message: ChildMessage<Result> | ProcessLost) => {
         clearInterval(timer);
+        clearInterval(memoryTimer);
         child.off('message', settle).off('exit', onExit).off('error', onError);
         resolve(message);
       };
@@ -109,6 +117,13 @@ export class WorkerProcess<Job extends Serializable, Result> {
         () => ++seconds > timeoutSeconds && abandonChild('a timeout'),
         1000,
       );
+      const residentBytes = memoryGaugeOf(child.pid);
+      const memoryTimer =
+        rssBytesMax &&
+        setInterval(
+          () => residentBytes() > rssBytesMax && abandonChild(OUT_OF_MEMORY),
+          MEMORY_POLL_INTERVAL_MS,
+        );
       child.on('message', settle).on('exit', onExit).on('error', onError);
     });
   }

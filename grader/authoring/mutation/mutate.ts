@@ -5,7 +5,7 @@
 import { availableParallelism } from 'node:os';
 import { type SimulatedLab, scenariosOf, seedCounts } from '../../lab/lab.ts';
 import { instrument } from '../../submission/probes.ts';
-import { runInPool } from '../bulk-pool.ts';
+import { type RunJob, runInPool } from '../bulk-pool.ts';
 import {
   type BaselineJob,
   type BaselineRun,
@@ -78,19 +78,40 @@ export async function mutate(options: MutateOptions): Promise<void> {
   });
   for (const { mutation, runs } of mutants)
     if (runs.length === 0) report(mutation, { verdict: 'unreached' });
-  await runInPool<(typeof mutants)[number], MutantJob, MutantOutcome>({
-    items: mutants.filter(({ runs }) => runs.length > 0),
-    jobOf: ({ mutation, runs }) => ({
-      type: 'mutant',
-      lab: lab.slug,
-      edit: [...program.edit, rewrite(mutation.file.name, mutatedText(mutation))],
-      runs: orderRuns(runs, mutation, killers),
-      runTimeoutMs,
-    }),
-    onDone: ({ mutation }, job) =>
-      report(mutation, 'result' in job ? job.result : { verdict: 'undecided', why: job.lost }),
-  });
+  await runInPool<(typeof mutants)[number], MutantJob, MutantOutcome>(
+    mutants.filter(({ runs }) => runs.length > 0),
+    async ({ mutation, runs }, run) => {
+      const job: MutantJob = {
+        type: 'mutant',
+        lab: lab.slug,
+        edit: [...program.edit, rewrite(mutation.file.name, mutatedText(mutation))],
+        runs: orderRuns(runs, mutation, killers),
+        runTimeoutMs,
+      };
+      report(mutation, await outcomeOf(job, run));
+    },
+  );
   cache.save();
+}
+
+/** Too much memory kills a mutant, as it fails a submission. */
+async function outcomeOf(
+  job: MutantJob,
+  run: RunJob<MutantJob, MutantOutcome>,
+): Promise<MutantOutcome> {
+  const outcome = await run(job);
+  if (outcome.type === 'result') return outcome.result;
+  if (outcome.type === 'lost') return { verdict: 'undecided', why: outcome.why };
+  // Earlier mutants may have filled the worker. A new one tries the runs one by one.
+  let undecided: MutantOutcome | undefined;
+  for (const one of job.runs) {
+    const alone = await run({ ...job, runs: [one] });
+    if (alone.type === 'out of memory') return { verdict: 'killed', by: one };
+    if (alone.type !== 'result') undecided ??= { verdict: 'undecided', why: alone.why };
+    else if (alone.result.verdict === 'killed') return alone.result;
+    else if (alone.result.verdict === 'undecided') undecided ??= alone.result;
+  }
+  return undecided ?? { verdict: 'survived' };
 }
 
 const rewrite = (file: string, text: string) => ({ file, find: '', replace: text });
@@ -124,10 +145,10 @@ async function measureBaseline(
   );
   const baseline: BaselineRun[] = [];
   const problems: string[] = [];
-  await runInPool<Run[], BaselineJob, BaselineRun[]>({
-    items: shares,
-    jobOf: (runs) => ({ type: 'baseline', lab: lab.slug, edit: program.edit, probes, runs }),
-    onDone: (_, job) => ('result' in job ? baseline.push(...job.result) : problems.push(job.lost)),
+  await runInPool<Run[], BaselineJob, BaselineRun[]>(shares, async (runs, run) => {
+    const job = await run({ type: 'baseline', lab: lab.slug, edit: program.edit, probes, runs });
+    if (job.type === 'result') baseline.push(...job.result);
+    else problems.push(job.why);
   });
   // The shares finish in any order.
   const ordered = runs.flatMap((run) => baseline.filter((other) => isSameRun(run, other)));

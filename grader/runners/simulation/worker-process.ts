@@ -8,11 +8,12 @@ import { availableParallelism } from 'node:os';
 import { hasOwnProcessGroup, type Isolation, nodeOptions } from '../../os/isolation.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { WORKER_FILE } from '../../os/paths.ts';
+import { memoryGaugeOf } from '../../os/process-memory.ts';
 import { SIMULATION_FLAGS } from '../../realm/flags.ts';
-import type { WorkerAnswer, WorkerJob } from './jobs.ts';
+import type { WorkerJob } from './jobs.ts';
 import type { Death, WorkerHandle, WorkerHost, WorkerListeners } from './pool.ts';
 import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
-import type { OpenJob } from './worker.ts';
+import type { MeasuredAnswer, OpenJob } from './worker.ts';
 
 /** A worker that uses more memory than this is killed. */
 export const RSS_BYTES_MAX = 700 * 1024 * 1024;
@@ -57,6 +58,7 @@ process.on('exit', () => {
 class WorkerProcess implements WorkerHandle {
   readonly #child: ChildProcess;
   readonly #isolation: Isolation;
+  readonly #residentBytes: () => number;
   #seed = new Allowance(SEED_TIMEOUT_MS);
   #run: Allowance | undefined = new Allowance(OPEN_CPU_MS);
   #killReason: Death | undefined;
@@ -65,13 +67,19 @@ class WorkerProcess implements WorkerHandle {
   constructor(open: OpenJob, isolation: Isolation, { onAnswer, onDeath }: WorkerListeners) {
     this.#isolation = isolation;
     this.#child = forkWorker(open, isolation);
+    this.#residentBytes = memoryGaugeOf(this.#child.pid);
     running.add(this);
     this.#child.on('exit', () => running.delete(this));
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#stderr = (this.#stderr + text).slice(-STDERR_CHARS_MAX);
       if (process.env.DEBUG) process.stderr.write(text);
     });
-    this.#child.on('message', (answer: WorkerAnswer) => {
+    this.#child.on('message', ({ peakRssBytes, ...answer }: MeasuredAnswer) => {
+      if (peakRssBytes > RSS_BYTES_MAX) {
+        this.#killReason ??= TOO_LARGE;
+        this.kill();
+        return;
+      }
       if (answer.type === 'begin') this.#seed = new Allowance(SEED_TIMEOUT_MS);
       if (answer.type === 'attempt') this.#run = new Allowance(answer.allowedMs + STUCK_CPU_MS);
       onAnswer(answer);
@@ -110,9 +118,8 @@ class WorkerProcess implements WorkerHandle {
   }
 
   #exceededLimit(): Death | undefined {
-    const { pid } = this.#child;
-    if (residentBytes(pid) > RSS_BYTES_MAX) return outOfMemory(RSS_BYTES_MAX / 1024 / 1024);
-    const cpuMs = cpuMsOf(pid);
+    if (this.#residentBytes() > RSS_BYTES_MAX) return TOO_LARGE;
+    const cpuMs = cpuMsOf(this.#child.pid);
     if (this.#run?.isUsedUp(cpuMs) || this.#seed.isUsedUp(cpuMs)) return HUNG;
     if (!this.#seed.isLongOverdue()) return undefined;
     return { cause: 'a kill, as one seed made no progress for a long time' };
@@ -153,6 +160,8 @@ const outOfMemory = (megabytes: number): Death => ({
   limit: { ...OUT_OF_MEMORY, evidence: `the run needed more than ${megabytes} MB and was ended` },
 });
 
+const TOO_LARGE = outOfMemory(RSS_BYTES_MAX / 1024 / 1024);
+
 const HUNG: Death = {
   limit: {
     ...ENDLESS_LOOP,
@@ -191,16 +200,5 @@ function cpuMsOf(pid: number | undefined): number | undefined {
     return (Number(user) + Number(system)) * 10;
   } catch {
     return undefined;
-  }
-}
-
-/**
- * Resident memory of a process, on Linux; 0 where it cannot be read (the heap limit still holds).
- */
-function residentBytes(pid: number | undefined): number {
-  try {
-    return Number(readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ')[1]) * 4096;
-  } catch {
-    return 0;
   }
 }

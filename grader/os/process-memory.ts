@@ -1,0 +1,133 @@
+/**
+ * Reads the resident memory of processes, on every system. Linux tells it at once. Elsewhere
+ * a program lists all processes in the background, and a reading is up to a second old.
+ */
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+
+const PAGE_BYTES = 4096;
+const BYTES_PER_KB = 1024;
+
+interface ListedProcess {
+  readonly pid: number;
+  /** Windows does not list it. */
+  readonly parent?: number;
+  readonly program: string;
+  readonly bytes: number;
+}
+
+interface Lister {
+  readonly command: readonly [string, ...string[]];
+  readonly intervalMs: number;
+  readonly parse: (output: string) => ListedProcess[];
+}
+
+const PS: Lister = {
+  command: ['ps', '-axww', '-o', 'pid=,ppid=,rss=,comm='],
+  intervalMs: 200,
+  parse: (output) =>
+    [...output.matchAll(/^ *(\d+) +(\d+) +(\d+) +(.*)$/gm)].map(
+      ([, pid, parent, kilobytes, path = '']) => ({
+        pid: Number(pid),
+        parent: Number(parent),
+        program: path.slice(path.lastIndexOf('/') + 1),
+        bytes: Number(kilobytes) * BYTES_PER_KB,
+      }),
+    ),
+};
+
+export const TASKLIST: Lister = {
+  command: ['tasklist', '/FO', 'CSV', '/NH'],
+  // One listing takes a tenth of a second.
+  intervalMs: 1000,
+  // The last column is in the user's language: `12,345 K`, `12.345 K`, `12 345 Ko`.
+  parse: (output) =>
+    [...output.matchAll(/^"([^"]*)","(\d+)",.*"([^"]*)"\s*$/gm)].map(
+      ([, program = '', pid, kilobytes = '']) => ({
+        pid: Number(pid),
+        program,
+        bytes: Number(kilobytes.replaceAll(/\D/g, '')) * BYTES_PER_KB,
+      }),
+    ),
+};
+
+let listing = { takenAtMs: -Infinity, processes: [] as readonly ListedProcess[] };
+let nextListingAtMs = 0;
+
+/** The last listing, unless it is older than `sinceMs`. Begins the next one when that is due. */
+function listedSince(sinceMs: number): readonly ListedProcess[] {
+  const takenAtMs = performance.now();
+  if (takenAtMs >= nextListingAtMs) {
+    nextListingAtMs = Infinity;
+    const { command, intervalMs, parse } = process.platform === 'win32' ? TASKLIST : PS;
+    const [file, ...args] = command;
+    // If the program fails, the listing is empty, and only the limit of the heap holds.
+    execFile(file, args, { windowsHide: true, maxBuffer: Infinity }, (_, output) => {
+      listing = { takenAtMs, processes: parse(output) };
+      nextListingAtMs = performance.now() + intervalMs;
+    });
+  }
+  return listing.takenAtMs >= sinceMs ? listing.processes : [];
+}
+
+function readProc(path: string): string | undefined {
+  try {
+    return readFileSync(`/proc/${path}`, 'utf8');
+  } catch {
+    return undefined;
+  }
+}
+
+let hasProc: boolean | undefined;
+
+function isProcReadable(): boolean {
+  hasProc ??= readProc('self/statm') !== undefined;
+  return hasProc;
+}
+
+const procBytes = (pid: number | string) =>
+  Number(readProc(`${pid}/statm`)?.split(' ')[1] ?? 0) * PAGE_BYTES;
+
+/**
+ * Returns a function that reads the resident bytes of a process, or 0 if it cannot. It ignores
+ * earlier listings, in which the pid may have been that of another process.
+ */
+export function memoryGaugeOf(pid: number | undefined): () => number {
+  const sinceMs = performance.now();
+  if (pid === undefined) return () => 0;
+  if (isProcReadable()) return () => procBytes(pid);
+  return () => listedSince(sinceMs).find((listed) => listed.pid === pid)?.bytes ?? 0;
+}
+
+/** The same for all children of this process that run `program`. On Windows it reads 0. */
+export function memoryGaugeOfChildren(program: string): () => number {
+  const { pid } = process;
+  const sinceMs = performance.now();
+  const sum = (sizes: readonly number[]) => sizes.reduce((total, bytes) => total + bytes, 0);
+  if (process.platform === 'win32') return () => 0;
+  if (!isProcReadable()) {
+    const isWanted = (listed: ListedProcess) => listed.parent === pid && listed.program === program;
+    return () =>
+      sum(
+        listedSince(sinceMs)
+          .filter(isWanted)
+          .map(({ bytes }) => bytes),
+      );
+  }
+  return () => {
+    const children = readProc(`${pid}/task/${pid}/children`)?.split(' ') ?? [];
+    return sum(
+      children.filter((child) => readProc(`${child}/comm`)?.trim() === program).map(procBytes),
+    );
+  };
+}
+
+/** Returns a function that reads the most that this process has had resident, or 0 until it grows. */
+export function peakMemoryGauge(): () => number {
+  // On Linux, a process begins with the peak of its parent.
+  const inheritedKb = process.resourceUsage().maxRSS;
+  return () => {
+    const { maxRSS } = process.resourceUsage();
+    return maxRSS > inheritedKb ? maxRSS * BYTES_PER_KB : 0;
+  };
+}
