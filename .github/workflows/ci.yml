@@ -24,6 +24,10 @@ jobs:
       # For the suites on the newest PostgreSQL.
       - uses: mamba-org/setup-micromamba@v2
       - run: docker pull "$FAULTLAB_PG_IMAGE"
+      - name: Install actionlint, for the test of the templates
+        run: |
+          micromamba create --yes --quiet --prefix "$RUNNER_TEMP/lint" --channel conda-forge actionlint
+          echo "$RUNNER_TEMP/lint/bin" >> "$GITHUB_PATH"
       - run: .ci/run
 
   newer-node:
@@ -41,3 +45,43 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm ci
       - run: npm test
+
+  # The tests build the Dockerfile on a stand-in, as they have no registry. This has the real base.
+  image:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - run: docker build -t faultlab -f docs/templates/Dockerfile .
+      - run: docker run --rm --network none faultlab grade solutions/payments --lab payments
+
+  other-systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "22"
+      - run: npm ci
+      - run: npx lab demo
+      - run: npx lab grade solutions/kv-server --lab kv-server --seeds 2
+      # An export is installed and used, too.
+      - run: npx vitest run tests/e2e/portability.test.ts tests/e2e/export.test.ts
+      - name: A lab on real servers
+        if: runner.os == 'macOS'
+        run: |
+          brew install postgresql@17
+          npx lab doctor postgres-lag
+          npx lab grade solutions/postgres-lag --lab postgres-lag --seeds 1

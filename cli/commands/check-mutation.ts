@@ -26,6 +26,7 @@ import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
+import { splitList } from '../workspace/select.ts';
 
 export interface MutationOptions {
   readonly program?: readonly string[];
@@ -186,7 +187,7 @@ function chosenNames(
   candidates: readonly { readonly name: string }[],
 ): string[] {
   const allowed = candidates.map(({ name }) => name);
-  const names = (values ?? []).flatMap((value) => value.split(','));
+  const names = (values ?? []).flatMap(splitList);
   const value = names.find((name) => !allowed.includes(name));
   if (value === undefined) return names;
   const what = `there is no ${option} ${JSON.stringify(value)} to mutate`;

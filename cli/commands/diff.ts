@@ -2,8 +2,9 @@
  * `lab diff [lab]`: a unified diff from the skeleton to your work, or from your work to the
  * solution.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { readText } from '../../grader/os/files.ts';
 import { isGraderFixture } from '../../grader/os/paths.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { defineCommand } from '../command.ts';
@@ -66,7 +67,7 @@ export const command = defineCommand({
 });
 
 function readOrEmpty(path: string): string {
-  return existsSync(path) ? readFileSync(path, 'utf8') : '';
+  return existsSync(path) ? readText(path) : '';
 }
 
 function colourLine(line: string, { style }: Ui): string {

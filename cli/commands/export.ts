@@ -1,19 +1,29 @@
-/** `lab export <folder>`: writes a copy of the course for students, without solutions. */
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { studentFiles } from '../../grader/authoring/export.ts';
+/** `lab export <folder>`: writes a copy of the course without solutions, or adds labs to one. */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { graderFiles, studentFiles } from '../../grader/authoring/export.ts';
+import {
+  type ExportRecord,
+  hashesOf,
+  RECORD_FILE,
+  readRecord,
+} from '../../grader/authoring/export-record.ts';
+import { applyUpdate, planUpdate, type Update } from '../../grader/authoring/export-update.ts';
 import { course } from '../../grader/lab/catalog.ts';
+import { isOnServers, type Lab } from '../../grader/lab/lab.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { requireInstructorCopy } from '../workspace/root.ts';
-import { findLab } from '../workspace/select.ts';
-import { displayPath } from '../workspace/workspace.ts';
+import { entryLines } from '../terminal/ui.ts';
+import { requireInstructorCopy, requireSolution } from '../workspace/root.ts';
+import { findLab, splitList } from '../workspace/select.ts';
+import { displayPath, newBackupFolder } from '../workspace/workspace.ts';
 
-const splitCommas = (list: string | undefined) => (list ?? '').split(',').filter(Boolean);
+const NAMES_SHOWN = 5;
 
 export const command = defineCommand({
   summary: 'write the course for students, without solutions or hidden parts',
-  arguments: { folder: { type: 'required', help: 'a folder that does not exist yet' } },
+  arguments: { folder: { type: 'required', help: 'a new folder, or with --update an export' } },
   options: {
     labs: { type: 'text', value: 'labs', help: 'the labs to include (default: all)' },
     keepReference: {
@@ -21,36 +31,56 @@ export const command = defineCommand({
       value: 'labs',
       help: 'include the solutions of these labs, for --with-reference',
     },
+    update: { type: 'flag', help: 'renew an earlier export, and add these labs to those it has' },
+    forGrading: {
+      type: 'flag',
+      help: 'write a copy that grades: with hidden parts and a Dockerfile',
+    },
   },
-  async run(ui, { folder, ...options }) {
+  async run(ui, { folder, update: isUpdate, forGrading, ...options }) {
     requireInstructorCopy('lab export');
     const target = resolve(folder);
-    if (existsSync(target) && readdirSync(target).some((name) => name !== '.git')) {
-      const what = `${JSON.stringify(folder)} is not empty`;
-      throw new UsageError({ what, todo: 'give a new folder, or one with nothing but .git' });
+    const earlier = isUpdate ? requireExport(folder) : requireEmpty(folder);
+    if (forGrading && earlier?.audience === 'students') {
+      const what = `${JSON.stringify(folder)} is a copy for students, and must not get hidden parts`;
+      throw new UsageError({ what, todo: 'give a new folder for --for-grading' });
     }
-    const labs =
-      options.labs === undefined ? course.map(({ slug }) => slug) : splitCommas(options.labs);
-    const references = splitCommas(options.keepReference);
-    const all = await Promise.all([...labs, ...references].map((slug) => findLab(slug).load()));
-    for (const lab of all.slice(0, labs.length)) {
-      const missing = (lab.uses ?? []).filter((slug) => !labs.includes(slug));
-      if (missing.length === 0) continue;
-      const what = `${lab.slug} is built on ${missing.join(', ')}, which is not among the labs`;
-      throw new UsageError({ what, todo: `add it: --labs ${[...missing, ...labs].join(',')}` });
-    }
-    const files = studentFiles({ labs, references });
-    for (const [name, contents] of files) {
-      const path = join(target, name);
-      mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, contents, { flag: 'wx', mode: name.startsWith('bin/') ? 0o755 : 0o644 });
-    }
-    ui.out(
-      `${labs.length} labs, ${files.size} files: ${displayPath(target)}`,
-      `  then     cd ${displayPath(target)} && git init && npm ci && npx lab`,
+    const audience = earlier?.audience ?? (forGrading ? 'grader' : 'students');
+    const named = splitList(options.labs);
+    const isAll = options.labs === undefined && earlier === undefined;
+    const labs = await loadLabs(
+      isAll ? course.map(({ slug }) => slug) : [...(earlier?.labs ?? []), ...named],
     );
-    const usedLabs = new Set(all.slice(0, labs.length).flatMap(({ uses = [] }) => uses));
-    const withoutReference = [...usedLabs].filter((slug) => !references.includes(slug));
+    const slugs = labs.map(({ slug }) => slug);
+    const references = [
+      ...new Set([...(earlier?.references ?? []), ...splitList(options.keepReference)]),
+    ];
+    for (const slug of references) requireSolution(findLab(slug).slug);
+
+    const systems = Object.fromEntries(labs.filter(isOnServers).map(({ slug, on }) => [slug, on]));
+    const filesOf = audience === 'grader' ? graderFiles : studentFiles;
+    const files = filesOf({ labs: slugs, references, systems });
+    const update = planUpdate(target, earlier?.files ?? {}, files);
+    const backupFolder = newBackupFolder(target, 'export');
+    applyUpdate(update, files, { folder: target, backupFolder });
+    const record: ExportRecord = {
+      version: 1,
+      audience,
+      labs: slugs,
+      references,
+      files: hashesOf(files),
+    };
+    writeAtomically(join(target, RECORD_FILE), `${JSON.stringify(record, null, 2)}\n`);
+
+    const count = `${labs.length} lab${labs.length === 1 ? '' : 's'}`;
+    ui.out(`${count}, ${files.size} files: ${displayPath(target)}`);
+    if (earlier === undefined) ui.out(...entryLines('then', firstSteps(target, audience)));
+    else {
+      const added = slugs.filter((slug) => !earlier.labs.includes(slug));
+      ui.out(...describeUpdate(update, { added, backupFolder }));
+    }
+    const used = new Set(labs.flatMap(({ uses = [] }) => uses));
+    const withoutReference = [...used].filter((slug) => !references.includes(slug));
     if (withoutReference.length > 0)
       ui.out(
         `  note     labs that are built on ${withoutReference.join(', ')} need a student’s own;`,
@@ -59,3 +89,69 @@ export const command = defineCommand({
     return 0;
   },
 });
+
+function requireEmpty(folder: string): undefined {
+  if (!existsSync(folder)) return;
+  const name = JSON.stringify(folder);
+  if (!statSync(folder).isDirectory())
+    throw new UsageError({ what: `${name} is a file`, todo: 'give a new folder' });
+  if (readdirSync(folder).every((entry) => entry === '.git')) return;
+  if (readRecord(folder).type === 'not an export') {
+    const todo = 'give a new folder, or one with nothing but .git';
+    throw new UsageError({ what: `${name} is not empty`, todo });
+  }
+  const what = `${name} is not empty: it holds an export`;
+  throw new UsageError({ what, todo: 'add --update, to renew it or to add labs' });
+}
+
+function requireExport(folder: string): ExportRecord {
+  const reading = readRecord(folder);
+  if (reading.type === 'record') return reading.record;
+  if (reading.type === 'unreadable') {
+    const what = `${join(folder, RECORD_FILE)} is damaged, or a newer version has written it`;
+    throw new UsageError({ what, todo: 'restore it with git, or export into a new folder' });
+  }
+  const what = `${JSON.stringify(folder)} was not made by lab export`;
+  throw new UsageError({ what, todo: 'give an exported course, or leave out --update' });
+}
+
+/** @throws {UsageError} if there is no lab, or one is built on a lab that is not among them */
+async function loadLabs(slugs: readonly string[]): Promise<Lab[]> {
+  if (slugs.length === 0)
+    throw new UsageError({ what: '--labs names no lab', todo: 'name some, or leave it out' });
+  const labs = await Promise.all([...new Set(slugs)].map((slug) => findLab(slug).load()));
+  for (const lab of labs) {
+    const missing = (lab.uses ?? []).filter((slug) => !slugs.includes(slug));
+    if (missing.length === 0) continue;
+    const what = `${lab.slug} is built on ${missing.join(', ')}, which is not among the labs`;
+    throw new UsageError({ what, todo: `add it: --labs ${[...missing, ...slugs].join(',')}` });
+  }
+  return labs;
+}
+
+const firstSteps = (target: string, audience: ExportRecord['audience']) =>
+  audience === 'grader'
+    ? `read ${displayPath(join(target, 'README.md'))}; keep this copy from students`
+    : `cd ${displayPath(target)} && git init && npm ci && npx lab`;
+
+function describeUpdate(
+  { written, removed, kept, overwritten }: Update,
+  { added, backupFolder }: { readonly added: readonly string[]; readonly backupFolder: string },
+): string[] {
+  const ifAny = (label: string, names: readonly string[], suffix = '') =>
+    names.length === 0 ? [] : entryLines(label, `${formatNames(names)}${suffix}`);
+  const needsInstall = written.includes('package-lock.json');
+  const next = `commit it; after a pull, students ${needsInstall ? 'run npm ci' : 'just go on'}`;
+  return [
+    ...ifAny('added', added),
+    ...entryLines('files', `${written.length} written, ${removed.length} removed`),
+    ...ifAny('kept', kept, ' (changed by you)'),
+    ...ifAny('replaced', overwritten, `; yours are in ${displayPath(backupFolder)}`),
+    ...(written.length + removed.length > 0 ? entryLines('then', next) : []),
+  ];
+}
+
+function formatNames(names: readonly string[]): string {
+  const more = names.length - NAMES_SHOWN;
+  return `${names.slice(0, NAMES_SHOWN).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}

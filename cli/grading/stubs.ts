@@ -79,7 +79,7 @@ async function thoseThatRan(
     const sites = stubs.map(({ file: other, bodyStart: start }) =>
       other === file && start !== undefined ? { start } : undefined,
     );
-    return { file: file.replaceAll('\\', '/'), find: '', replace: instrument(source, sites) };
+    return { file, find: '', replace: instrument(source, sites) };
   });
   const run = { lab: slug, submission, uses, ownScenarios, scenario, seed, edits };
   // The code may have been edited since the run failed, and may no longer build.

@@ -8,7 +8,8 @@ import { spawn } from 'node:child_process';
 export function openInBrowser(file: string): void {
   const commands: Partial<Record<NodeJS.Platform, string[]>> = {
     darwin: ['open', file],
-    win32: ['cmd', '/c', 'start', '', file],
+    // `cmd /c start` would take what follows an & for another command.
+    win32: ['rundll32', 'url.dll,FileProtocolHandler', file],
   };
   const [command = '', ...args] = commands[process.platform] ?? ['xdg-open', file];
   spawn(command, args, { stdio: 'ignore', detached: true })

@@ -1,19 +1,17 @@
-# An image for grading, without a network at run time:
-#   docker build -t faultlab -f docs/templates/Dockerfile .
-#   docker run --rm --network none --memory 3g --pids-limit 200 --read-only --tmpfs /tmp \
-#     -v "$PWD/submissions:/submissions:ro" -v "$PWD/grades:/grades" faultlab \
+# An image for grading, without a network at run time. `lab export --for-grading` writes a copy of
+# the course with this file in it. In a checkout, add -f docs/templates/Dockerfile.
+#   docker build -t faultlab .
+#   mkdir -p grades && docker run --rm --network none --memory 3g --pids-limit 200 --read-only --tmpfs /tmp \
+#     --user "$(id -u)" -v "$PWD/submissions:/submissions:ro" -v "$PWD/grades:/grades" faultlab \
 #     batch /submissions --out /grades
-FROM node:22-slim
+ARG BASE=node:22-slim
+FROM $BASE
 WORKDIR /faultlab
-COPY package.json package-lock.json ./
-COPY bin bin
-COPY cli cli
-COPY grader grader
-COPY labs labs
-COPY outages outages
-COPY solutions solutions
-COPY scripts/build.mjs scripts/build.mjs
-COPY tsconfig.json ./
-RUN npm ci && npm prune --omit=dev --ignore-scripts && chown -R node:node .
+# .dockerignore admits only the course, so that no submission, seed set or mark gets into the image.
+COPY . .
+RUN chmod -R a+rX . && npm ci --omit=dev
+# The labs on real servers whose systems the image gets.
+ARG LABS=""
+RUN node bin/lab.mjs doctor --install-script $LABS > /tmp/install.sh && sh /tmp/install.sh
 USER node
 ENTRYPOINT ["node", "bin/lab.mjs"]

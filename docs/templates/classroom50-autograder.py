@@ -1,21 +1,25 @@
 #!/usr/bin/env python3
 """The autograder.py of an assignment in Classroom 50, whose runner starts it in the checkout of a student.
 
-With the course's own copy of the grader beside this file, in a folder faultlab/ of the same bundle, students
+With `lab export faultlab --for-grading` beside this file, in the same bundle, hidden parts are graded, and students
 cannot change what grades them. Without it, the copy in their repository is used.
 
 The runner reads result.json, and takes any exit code but 0 for a fault of the grader. `lab grade` keeps to that
 when it writes this format, whether a submission passed or failed.
 """
 
+import os
 import pathlib
 import subprocess
 import sys
 
 beside = pathlib.Path(__file__).resolve().parent / "faultlab"
 course = beside if beside.is_dir() else pathlib.Path.cwd()
+lab = ["node", str(course / "bin" / "lab.mjs")]
 
-subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=course, check=True)
+subprocess.run(["npm", "ci", "--omit=dev", "--no-audit", "--no-fund"], cwd=course, check=True)
+script = subprocess.run([*lab, "doctor", "--install-script"], stdout=subprocess.PIPE, check=True).stdout
+if script:
+    subprocess.run(["sh"] if os.geteuid() == 0 else ["sudo", "sh"], input=script, check=True)
 reports = ["--report", "classroom50", "--report", "markdown=release-body.md"]
-command = ["node", str(course / "bin" / "lab.mjs"), "grade", ".", *reports]
-sys.exit(subprocess.run(command).returncode)
+sys.exit(subprocess.run([*lab, "grade", ".", *reports]).returncode)

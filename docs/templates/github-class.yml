@@ -1,9 +1,12 @@
 # A class in 8 parts on GitHub's runners; the last job puts them together. Submissions lie in
-# submissions/, one folder a student, of a private repository of the course.
+# submissions/, one folder a student, of a private repository that `lab export --for-grading` has made.
 name: class
 on: workflow_dispatch
 permissions:
   contents: read
+env:
+  # The labs on real servers whose systems the runners get.
+  LABS: ""
 jobs:
   part:
     strategy:
@@ -16,6 +19,9 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 22, cache: npm }
       - run: npm ci
+      - name: Install servers
+        shell: bash
+        run: xargs npx lab doctor --install-script <<< "$LABS" | sudo sh
       - run: npx lab batch submissions --shard ${{ matrix.shard }}/8 --out grades
       # A student who could not be graded makes the step before fail, and costs nobody else anything.
       - if: ${{ !cancelled() }}

@@ -7,7 +7,7 @@ permissions:
 jobs:
   grade:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -15,6 +15,9 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
+      - name: Install the servers that the labs in work/ need
+        shell: bash
+        run: npx lab doctor --install-script | sudo sh
       - run: npx lab grade . --report github=summary.md --report junit --report json
       - if: always()
         run: test -f summary.md && cat summary.md >> "$GITHUB_STEP_SUMMARY"

@@ -1,9 +1,10 @@
 # .gitlab-ci.yml: grades the submissions in work/; failures show in the merge request.
 grade:
   image: node:22
-  timeout: 20 minutes
+  timeout: 30 minutes
   script:
     - npm ci
+    - npx lab doctor --install-script | sh
     - npx lab grade . --report junit --report markdown=report.md
   artifacts:
     when: always

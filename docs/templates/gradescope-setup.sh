@@ -1,6 +1,16 @@
 #!/usr/bin/env bash
-# Gradescope runs this once, when the image is made: Node of the right age, and what the grader needs.
-set -eu
-apt-get update && apt-get install -y --no-install-recommends npm
-npm install --global n@10 && n 22 && hash -r
-cd /autograder/source/faultlab && npm ci
+# Gradescope runs this once, when it builds the image: it installs Node, the grader and the lab's
+# system. If the lab cannot run here, the build fails, and no student gets a wrong mark.
+set -euo pipefail
+lab=raft
+cd "${AUTOGRADER:-/autograder}/source/faultlab"
+if [[ ! $(node --version 2> /dev/null) =~ ^v(20\.(19|[2-9][0-9])|22\.([89]|[1-9][0-9])|2[3-9]|[3-9][0-9])\. ]]; then
+  apt-get update
+  DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends npm curl ca-certificates
+  npm install --global n@10
+  n 22
+  hash -r
+fi
+npm ci --omit=dev
+node bin/lab.mjs doctor --install-script "$lab" | sh
+node bin/lab.mjs doctor "$lab"

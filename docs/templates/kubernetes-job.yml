@@ -1,5 +1,7 @@
-# A class in 8 parts on a cluster: an Indexed Job whose pods share a volume. Afterwards:
-#   lab merge grades/0 grades/1 … grades/7 --roster roster.csv --out grades/all
+# A class in 8 parts on a cluster: an Indexed Job whose pods share a volume. The claim `class`
+# must be ReadWriteMany, and hold roster.csv and the submissions. The image is that of the Dockerfile.
+# Afterwards, in that volume:
+#   lab merge grades/[0-7] --roster roster.csv --out grades/all
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -16,25 +18,32 @@ spec:
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
+        # Without this, the volume belongs to root, and no grade can be written.
+        fsGroup: 1000
       containers:
         - name: lab
+          # Push the image to a registry that the cluster reaches, and name it here.
           image: faultlab
           command: ["sh", "-c"]
           args:
             # A student who could not be graded (2, 3) is named in the log; to begin again would not help.
             - >-
               node bin/lab.mjs batch /class/roster.csv --shard $((JOB_COMPLETION_INDEX + 1))/8
-              --out /class/grades/$JOB_COMPLETION_INDEX;
+              --jobs 2 --out /class/grades/$JOB_COMPLETION_INDEX;
               test -s /class/grades/$JOB_COMPLETION_INDEX/grades.csv
           resources:
             requests: { cpu: "2", memory: 2Gi }
             limits: { memory: 3Gi }
           securityContext:
             allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: class, mountPath: /class }
+            - { name: tmp, mountPath: /tmp }
       volumes:
         - name: class
           persistentVolumeClaim:
             claimName: class
+        - name: tmp
+          emptyDir: {}

@@ -2,10 +2,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { course } from '../lab/catalog.ts';
+import { loadLab } from '../lab/load.ts';
 import { ROOT, solutionFolder } from '../os/paths.ts';
 import { deadLinks } from '../testing/links.ts';
-import { studentFiles } from './export.ts';
-import { gradescopeFiles } from './gradescope.ts';
+import { type CourseExportOptions, studentFiles } from './export.ts';
+import { gradescopeFiles, gradescopeObstacle } from './gradescope.ts';
 
 test('students get all that their labs import, and the hints on rules that labs share', () => {
   const files = studentFiles({ labs: ['raft', 'kv-raft', 'aws-dynamodb-2015'], references: [] });
@@ -55,4 +56,24 @@ test.each([
   expect(solutions.filter((file) => /\/(alternatives\/|mutants\.|variants\.)/.test(file))).toEqual(
     [],
   );
+});
+
+test('the packages of a system come with its labs, and grading needs no development package', () => {
+  const manifestOf = (systems: CourseExportOptions['systems']) =>
+    JSON.parse(String(studentFiles({ labs: [], references: [], systems }).get('package.json')));
+  const [none, both] = [manifestOf({}), manifestOf({ a: 'kafka', b: 'postgres' })];
+  const added = (kind: string) => Object.keys(both[kind]).filter((name) => !(name in none[kind]));
+  expect(Object.keys(none.devDependencies)).toEqual(['typescript']);
+  expect(added('dependencies')).toEqual(['execa', 'kafka-ts']);
+  expect(added('devDependencies')).toEqual(['@testcontainers/postgresql', 'testcontainers']);
+});
+
+test.each([
+  ['raft', undefined],
+  ['postgres-lag', undefined],
+  ['postgres-disk-full', 'an autograder may not mount the small disks that this lab fills'],
+  ['etcd-lock', 'its Ubuntu has an etcd that is too old'],
+  ['kafka-once', 'a cluster of Kafka needs more memory than an autograder has'],
+])('what keeps %s from Gradescope: %s', async (slug, obstacle) => {
+  expect(gradescopeObstacle(await loadLab(slug))).toBe(obstacle);
 });

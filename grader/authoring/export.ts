@@ -1,11 +1,13 @@
 /**
- * The self-contained copy of the course that students get: the command, the grader and the chosen
- * labs. It has no mutants, alternatives, hidden parts or tests of the grader, and only the
- * reference solutions that were asked for. Of the manual it has the pages that students need.
+ * The self-contained copies of the course: one for students, and one that grades. Both have the
+ * command, the grader, the chosen labs and the students' part of the manual. Neither has mutants,
+ * alternatives or tests of the grader, or a reference solution that was not asked for.
  */
-import { type Dirent, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { baseFolderOf, isGraderFixture, labFolder, ROOT, solutionFolder } from '../os/paths.ts';
+import { basename, dirname } from 'node:path';
+import { baseFolderOf, isGraderFixture, labFolder } from '../os/paths.ts';
+import type { SystemName } from '../servers/systems.ts';
+import { manifestFiles } from './export-manifest.ts';
+import { type Files, readSources, readTemplate } from './export-sources.ts';
 import { existsAmong, withoutDeadLinks } from './links.ts';
 
 export interface CourseExportOptions {
@@ -16,52 +18,47 @@ export interface CourseExportOptions {
    * say.
    */
   readonly references: readonly string[];
+  /** The system of each of these labs that runs on real servers, by slug. @default none */
+  readonly systems?: Readonly<Record<string, SystemName>>;
 }
 
-/** Returns the contents of each exported file, by its path relative to the new folder. */
-export function studentFiles({
-  labs,
-  references,
-}: CourseExportOptions): ReadonlyMap<string, Buffer> {
-  const files = new Map<string, Buffer>();
-  const put = (name: string, text: string) => files.set(name, Buffer.from(text));
-  const copy = (name: string, from = ROOT) => {
-    for (const file of filesBelow(from, name)) files.set(file, readFileSync(join(from, file)));
-  };
-  for (const name of ALWAYS_COPIED) copy(name);
-  // npm does not publish a top-level lockfile, so an installed package has a copy in `dist/`.
-  if (!files.has(LOCKFILE)) files.set(LOCKFILE, read(join('dist', LOCKFILE)));
-  for (const slug of labs) {
-    for (const base of ['labs', 'outages']) {
-      copy(join(base, slug), baseFolderOf(slug));
-      // Hidden parts live in `hidden.ts` and `hidden/`. Students get an empty list instead.
-      const hidden = join(base, slug, 'hidden.ts');
-      if (files.has(hidden)) put(hidden, EMPTY_HIDDEN_PARTS);
-      for (const file of files.keys()) {
-        if (file.startsWith(join(base, slug, 'hidden/'))) files.delete(file);
-      }
-    }
+/** The copy for students. A lab's `hidden.ts` is an empty list there, and `hidden/` is left out. */
+export function studentFiles(options: CourseExportOptions): Files {
+  const files = commonFiles(options);
+  for (const name of files.keys()) {
+    const [hidden] = HIDDEN.exec(name)?.slice(1) ?? [];
+    if (hidden === '/') files.delete(name);
+    else if (hidden !== undefined) files.set(name, Buffer.from(EMPTY_HIDDEN_PARTS));
   }
-  for (const slug of references) {
-    const folder = solutionFolder(slug);
-    for (const file of filesBelow(baseFolderOf(slug), join('solutions', slug))) {
-      if (!isGraderFixture(relative(folder, join(baseFolderOf(slug), file))))
-        copy(file, baseFolderOf(slug));
-    }
-  }
-  put('package.json', packageJsonOf(JSON.parse(textOf('package.json'))));
-  put('README.md', readme(labs));
-  put('.gitignore', 'node_modules/\ndist/\n.lab/\n*.log\n');
-  put('.github/workflows/grade.yml', read('docs/templates/github-grade.yml').toString());
-  // Pages also link to labs that are not handed out, and to the pages for authors.
-  const exists = existsAmong(files.keys());
-  for (const [name, contents] of files) {
-    if (name.endsWith('.md')) put(name, withoutDeadLinks(name, contents.toString(), exists));
-  }
-  return files;
+  return finish(files, {
+    'README.md': studentReadme(options.labs),
+    '.github/workflows/grade.yml': readTemplate('github-grade.yml'),
+  });
 }
 
-const LOCKFILE = 'package-lock.json';
+/** The copy that grades. It has the hidden parts, and the templates that run a class. */
+export function graderFiles(options: CourseExportOptions): Files {
+  const labsOnServers = Object.keys(options.systems ?? {}).join(' ');
+  const filledIn = (template: string) =>
+    readTemplate(template).replace(/(?<=\bLABS[=:] ?")(?=")/, labsOnServers);
+  return finish(commonFiles(options), {
+    'README.md': graderReadme(options.labs),
+    Dockerfile: filledIn('Dockerfile'),
+    '.dockerignore': readTemplate('dockerignore'),
+    '.github/workflows/class.yml': filledIn('github-class.yml'),
+  });
+}
+
+/** Windows and macOS resolve an import of `./hidden.ts` to `Hidden.ts`, too. */
+const HIDDEN = /^(?:labs|outages)\/[^/]+\/hidden(\.ts$|\/)/i;
+
+const EMPTY_HIDDEN_PARTS = `/** Parts that a course keeps to itself; none here. */
+import type { Part } from 'faultlab';
+
+const parts: readonly Part[] = [];
+export default parts;
+`;
+
 const ALWAYS_COPIED = [
   'bin',
   'cli',
@@ -75,52 +72,59 @@ const ALWAYS_COPIED = [
   'labs/hints.md',
   'labs/kit',
   'scripts/build.mjs',
+  'scripts/setup/cassandra-home.sh',
+  'scripts/setup/kafka-home.sh',
   'tsconfig.json',
   'vitest.config.ts',
-  LOCKFILE,
   'LICENSE',
 ];
-const EXCLUDED = /\.test\.ts$|\/(__snapshots__|testdata)\/|^grader\/testing\//;
-const EDITOR_TESTS = /^(labs|outages)\/[^/]+\/[^/]+\.test\.ts$/;
 
-const EMPTY_HIDDEN_PARTS = `/** Parts that a course keeps to itself; none here. */
-import type { Part } from 'faultlab';
+/** `labs/raft` or `outages/github-2018`. */
+const folderOf = (slug: string) => `${basename(dirname(labFolder(slug)))}/${slug}`;
 
-const parts: readonly Part[] = [];
-export default parts;
-`;
+function commonFiles({ labs, references, systems = {} }: CourseExportOptions) {
+  const files = new Map([
+    ...ALWAYS_COPIED.flatMap((name) => [...readSources(name)]),
+    ...labs.flatMap((slug) => [...readSources(folderOf(slug), baseFolderOf(slug))]),
+    ...references.flatMap(referenceFiles),
+  ]);
+  const hasEditorTests = [...files.keys()].some((name) => name.endsWith('.test.ts'));
+  const generated = {
+    ...manifestFiles({ systems: Object.values(systems), hasEditorTests }),
+    '.gitignore': 'node_modules/\ndist/\n.lab/\n*.log\n',
+    '.gitattributes': '* text=auto eol=lf\n',
+  };
+  for (const [name, text] of Object.entries(generated)) files.set(name, Buffer.from(text));
+  return files;
+}
 
-const read = (name: string) => readFileSync(join(ROOT, name));
-const textOf = (name: string) => read(name).toString();
+function referenceFiles(slug: string) {
+  const folder = `solutions/${slug}`;
+  return [...readSources(folder, baseFolderOf(slug))].filter(
+    ([name]) => !isGraderFixture(name.slice(folder.length + 1)),
+  );
+}
 
-/** The file `name`, or all files in that folder, as paths relative to `from`. */
-function filesBelow(from: string, name: string): string[] {
-  let entries: Dirent[];
-  try {
-    entries = readdirSync(join(from, name), { withFileTypes: true });
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOTDIR') return [name];
-    if (code === 'ENOENT') return [];
-    throw error;
+/** Adds the last files. Pages also link to other labs and to the pages for authors: those links go. */
+function finish(files: Map<string, Buffer>, last: Readonly<Record<string, string>>): Files {
+  for (const [name, text] of Object.entries(last)) files.set(name, Buffer.from(text));
+  const exists = existsAmong(files.keys());
+  for (const [name, contents] of files) {
+    if (name.endsWith('.md'))
+      files.set(name, Buffer.from(withoutDeadLinks(name, contents.toString(), exists)));
   }
-  return entries
-    .filter((entry) => !entry.name.startsWith('.') && entry.name !== 'node_modules')
-    .flatMap((entry) => filesBelow(from, `${name}/${entry.name}`))
-    .filter((file) => EDITOR_TESTS.test(file) || !EXCLUDED.test(file));
+  return files;
 }
 
-function packageJsonOf(manifest: Record<string, unknown>): string {
-  const scripts = { prepare: 'node scripts/build.mjs', test: 'vitest run labs outages' };
-  return `${JSON.stringify({ ...manifest, scripts }, null, 2)}\n`;
-}
+const linksTo = (labs: readonly string[]) =>
+  labs.map((slug) => `- [${slug}](${folderOf(slug)}/README.md)`).join('\n');
 
-const readme = (labs: readonly string[]) => `# Distributed systems, learned by building
+const studentReadme = (labs: readonly string[]) => `# Distributed systems, learned by building
 
 \`\`\`sh
 npm ci                       # Node 22.8 or newer, or 20.19 and later versions of 20
 npx lab                      # the syllabus, with your progress
-npx lab start ${(labs[0] ?? '').padEnd(14)} # puts a skeleton into work/${labs[0]}/; read labs/${labs[0]}/README.md
+npx lab start ${(labs[0] ?? '').padEnd(14)} # puts a skeleton into work/${labs[0]}/, and names the handout
 npx lab test ${`${labs[0]} --watch`.padEnd(15)} # tests on every save, the failing scenario first
 npx lab hint                 # when you are stuck
 \`\`\`
@@ -131,5 +135,17 @@ The manual: [getting started](docs/students/getting-started.md), [debugging a fa
 [concepts](docs/students/concepts.md), [the API of a node](docs/reference/node-api.md) and
 [all commands](docs/reference/commands.md). The labs:
 
-${labs.map((slug) => `- [${slug}](${relative(baseFolderOf(slug), labFolder(slug))}/README.md)`).join('\n')}
+${linksTo(labs)}
+`;
+
+const graderReadme = (labs: readonly string[]) => `# The grader of a course
+
+This copy has the hidden parts of its labs. Do not hand it out.
+
+\`\`\`sh
+npm ci --omit=dev && npx lab batch submissions    # grades a class on this machine
+docker build -t faultlab .                        # or makes an image that does
+\`\`\`
+
+${linksTo(labs)}
 `;

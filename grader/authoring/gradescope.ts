@@ -1,40 +1,72 @@
 /**
  * The files of a Gradescope autograder: the grader with one lab, a set-up script and a run script.
+ * They suit the platform's defaults: Ubuntu 22.04, 768 MB of memory and ten minutes.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { ROOT } from '../os/paths.ts';
-import { studentFiles } from './export.ts';
+import { isOnServers, type Lab, scenariosOf } from '../lab/lab.ts';
+import { requirementsOf } from '../servers/backend.ts';
+import type { SystemName } from '../servers/systems.ts';
+import { graderFiles } from './export.ts';
+import { type Files, readTemplate } from './export-sources.ts';
+
+export const GRADESCOPE_DEFAULTS = { jobs: 1, minutes: 10 };
+
+const OLD_REDIS = 'its Ubuntu has a Redis that is too old';
+const OBSTACLES: Readonly<Record<SystemName, string | undefined>> = {
+  postgres: undefined,
+  etcd: 'its Ubuntu has an etcd that is too old',
+  redis: OLD_REDIS,
+  'redis-cluster': OLD_REDIS,
+  kafka: 'a cluster of Kafka needs more memory than an autograder has',
+  cassandra: 'a ring of Cassandra needs more memory than an autograder has',
+};
+
+/** Why the lab cannot be graded on Gradescope; undefined if it can. */
+export function gradescopeObstacle(lab: Lab): string | undefined {
+  if (!isOnServers(lab)) return undefined;
+  if (requirementsOf(scenariosOf(lab)).includes('disk-limit'))
+    return 'an autograder may not mount the small disks that this lab fills';
+  return OBSTACLES[lab.on];
+}
 
 export interface GradescopeOptions {
   readonly lab: string;
   /** The labs that this lab uses. */
   readonly uses: readonly string[];
+  /** The system of a lab on real servers. */
+  readonly system?: SystemName | undefined;
   /** The used labs whose reference solution is included. Students submit the others. */
   readonly references: readonly string[];
   readonly detail: string;
   /** The contents of a seed set file. If omitted, the public seeds are used. */
-  readonly seedSet?: string;
+  readonly seedSet?: string | undefined;
+  /** Worker processes, or clusters at a time. */
+  readonly jobs?: number;
+  /** The autograder's timeout, as it is set on the platform. */
+  readonly minutes?: number;
 }
 
 /** Returns the contents of each file, by its path in the zip archive. */
-export function gradescopeFiles(options: GradescopeOptions): ReadonlyMap<string, Buffer> {
-  const { lab, uses, references, detail, seedSet } = options;
-  const template = (name: string) => readFileSync(join(ROOT, 'docs', 'templates', name));
+export function gradescopeFiles(options: GradescopeOptions): Files {
+  const { lab, uses, system, references, detail, seedSet } = options;
+  const { jobs, minutes } = { ...GRADESCOPE_DEFAULTS, ...options };
   const args = [
-    '--lab',
-    lab,
-    '--detail',
-    detail,
+    ...['--lab', lab, '--detail', detail, '--jobs', jobs],
     ...(references.length > 0 ? ['--with-reference', references.join(',')] : []),
     ...(seedSet === undefined ? [] : ['--seed-set', '../seeds.json']),
   ];
-  const files = studentFiles({ labs: [...uses, lab], references });
+  const scripts = {
+    'setup.sh': readTemplate('gradescope-setup.sh').replace(/^lab=.*/m, `lab=${lab}`),
+    run_autograder: readTemplate('gradescope-run.sh').replace(/^minutes=.*/m, `minutes=${minutes}`),
+    options: `${args.join('\n')}\n`,
+    ...(seedSet === undefined ? {} : { 'seeds.json': seedSet }),
+  };
+  const grader = graderFiles({
+    labs: [...uses, lab],
+    references,
+    systems: system === undefined ? {} : { [lab]: system },
+  });
   return new Map([
-    ['setup.sh', template('gradescope-setup.sh')],
-    ['run_autograder', template('gradescope-run.sh')],
-    ['options', Buffer.from(`${args.join('\n')}\n`)],
-    ...(seedSet === undefined ? [] : [['seeds.json', Buffer.from(seedSet)] as const]),
-    ...[...files].map(([name, contents]) => [`faultlab/${name}`, contents] as const),
+    ...Object.entries(scripts).map(([name, text]) => [name, Buffer.from(text)] as const),
+    ...[...grader].map(([name, contents]) => [`faultlab/${name}`, contents] as const),
   ]);
 }

@@ -86,7 +86,8 @@ function importGuard(options: LoadOptions, { isFile, read, onRead }: Toolchain):
         const name = relative(root, request.path).split(sep).join('/');
         const used = resolveInUsedLab(options, name);
         const source = used ?? options.given[name] ?? request.path;
-        let contents = read(source);
+        // An edit finds its text whatever the line ends are. JavaScript reads both alike.
+        let contents = read(source).replaceAll('\r\n', '\n');
         for (const edit of options.edits ?? []) {
           if (edit.file === name) contents = applyEdit(contents, edit);
         }

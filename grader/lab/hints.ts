@@ -3,8 +3,9 @@
  * stages. `## rule election-safety` is the hint for a rule, which is shown before those of the
  * scenario in which the rule broke. Hints for the grader's own rules are in `labs/hints.md`.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { readText } from '../os/files.ts';
 import { labFolder } from '../os/paths.ts';
 
 /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
@@ -26,7 +27,7 @@ export interface Hint {
 export const ruleKey = (ruleId: string) => `rule ${ruleId}`;
 
 export function hintsOf(slug: string): Hints {
-  const read = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8') : '');
+  const read = (file: string) => (existsSync(file) ? readText(file) : '');
   const folder = labFolder(slug);
   const shared = parseHints(read(join(folder, '..', 'hints.md')));
   return new Map([...shared, ...parseHints(read(join(folder, 'hints.md')))]);

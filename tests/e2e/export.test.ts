@@ -2,7 +2,8 @@
  * The copy of the course that students get works on its own, and has no solution that was not asked
  * for.
  */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { LONG, lab, run, temporaryFolder } from './shell.ts';
 
@@ -29,6 +30,54 @@ describe('an exported course', LONG, () => {
     ['pack gradescope kv-server', 2, 'made for students'],
   ])('lab %s', async (args, exitCode, expected) => {
     expect(await lab(args, { root: copy(), cwd: copy(), exitCode })).toContain(expected);
+  });
+
+  test('installs nothing that its labs do not need', () => {
+    const installed = readdirSync(join(copy(), 'node_modules'));
+    expect(installed).toEqual(expect.arrayContaining(['esbuild', 'typescript', 'vitest']));
+    const unneeded = /biome|codemirror|wasm$|typescript-6|playwright|testcontainers|kafka|execa/;
+    expect(installed.filter((name) => unneeded.test(name))).toEqual([]);
+  });
+
+  test('runs a lab as tests in an editor', async () => {
+    const args = ['vitest', 'run', 'labs/kv-server', '-t', 'A1'];
+    expect(await run('npx', args, { cwd: copy(), exitCode: 1 })).toContain(
+      'lab replay kv-server A1',
+    );
+  });
+
+  test.each([
+    ['export .', 'it holds an export'],
+    ['export . --update --for-grading', 'must not get hidden parts'],
+    ['export work --update', 'was not made by lab export'],
+    ['export README.md', 'is a file'],
+    ['export new --labs ,', 'names no lab'],
+  ])('an instructor’s lab %s is refused', async (args, expected) => {
+    expect(await lab(args, { cwd: copy(), exitCode: 2 })).toContain(expected);
+  });
+
+  test('takes another lab in mid-term, and keeps work and edits', async () => {
+    const [readme, handout, work] = ['README.md', 'labs/raft/README.md', 'work/kv-server/lock.ts'];
+    for (const name of [readme, handout, work]) writeFileSync(join(copy(), name), '// mine');
+    const output = await lab('export . --update --labs etcd-lock', { cwd: copy() });
+    const [backup = ''] = /\.lab.backups\S+/.exec(output) ?? [];
+    expect(
+      output.replace(backup, 'BACKUP').replace(/\d+ (files|written)/g, 'N $1'),
+    ).toMatchInlineSnapshot(`
+      "4 labs, N files: .
+        added    etcd-lock
+        files    N written, 0 removed
+        kept     labs/raft/README.md (changed by you)
+        replaced README.md; yours are in BACKUP
+        then     commit it; after a pull, students run npm ci"
+    `);
+    for (const name of [join(backup, readme), handout, work])
+      expect(readFileSync(join(copy(), name), 'utf8')).toBe('// mine');
+    expect(existsSync(join(copy(), 'solutions', 'raft', 'raft.ts'))).toBe(true);
+    await run('npm', ['ci', '--omit=dev', '--no-audit', '--no-fund'], { cwd: copy() });
+    expect(existsSync(join(copy(), 'node_modules', 'execa'))).toBe(true);
+    expect(existsSync(join(copy(), 'node_modules', 'vitest'))).toBe(false);
+    expect(await lab('start etcd-lock', { root: copy(), cwd: copy() })).toContain('work/etcd-lock');
   });
 
   test('has no mutants, no variants and no other solutions', () => {

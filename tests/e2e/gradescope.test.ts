@@ -1,4 +1,4 @@
-/** The Gradescope autograder, unpacked and run as the platform does it, though not in its image. */
+/** The Gradescope autograder of a lab of the course. `image.test.ts` runs one within the platform's limits. */
 import {
   chmodSync,
   cpSync,

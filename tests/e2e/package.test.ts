@@ -94,7 +94,7 @@ describe('the package', LONG, () => {
     });
 
     test('can be imported by Node', async () => {
-      const modules = ['', '/node', '/tla', '/postgres', '/etcd', '/redis'];
+      const modules = ['', '/node', '/kit', '/tla', '/postgres', '/etcd', '/redis'];
       const program = modules.map((name) => `import 'faultlab${name}';`).join('');
       await runIn(cwd(), process.execPath, ['--input-type=module', '-e', program]);
     });
@@ -178,7 +178,7 @@ describe('the package', LONG, () => {
     expect(readdirSync(join(clone, '.lab'))).toEqual(['state.json']);
 
     await runIn(clone, 'npm', ['ci', '--no-audit', '--no-fund']);
-    await runIn(clone, 'npx', ['tsc', '-p', 'work']);
+    await runIn(clone, process.execPath, ['node_modules/typescript/bin/tsc', '-p', 'work']);
     expect(await runIn(clone, 'npx', ['lab'])).toContain('payments, with 100/100 points');
     // The command of the workflow.
     expect(await runIn(clone, 'npx', ['lab', 'grade', '.', '--seeds', '1'])).toContain('100/100');

@@ -1,0 +1,72 @@
+/**
+ * A copy of the course records what it was made of, so that a later export can add a lab to it and
+ * still tell which files the instructor has edited there.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { readText } from '../os/files.ts';
+import { isPackage } from '../os/root.ts';
+import { COLLECTIONS, labsIn } from '../os/workspace.ts';
+import { type Files, readSources } from './export-sources.ts';
+
+export const RECORD_FILE = '.faultlab-export.json';
+
+/** An update removes recorded files, so a name must not lead out of the copy. */
+const relativeName = z.string().regex(/^(?!\/)(?!(.*\/)?\.\.(\/|$))[^\\:]+$/);
+
+const recordSchema = z.object({
+  version: z.literal(1),
+  audience: z.enum(['students', 'grader']),
+  labs: z.array(z.string()),
+  references: z.array(z.string()),
+  /** The hash of each file as it was exported. */
+  files: z.record(relativeName, z.string()),
+});
+
+export type ExportRecord = z.infer<typeof recordSchema>;
+
+export const hashOf = (contents: Buffer): string =>
+  createHash('sha256').update(contents).digest('hex').slice(0, 16);
+
+export const hashesOf = (files: Files): ExportRecord['files'] =>
+  Object.fromEntries([...files].map(([name, contents]) => [name, hashOf(contents)]));
+
+export type RecordReading =
+  | { readonly type: 'record'; readonly record: ExportRecord }
+  | { readonly type: 'not an export' }
+  | { readonly type: 'unreadable' };
+
+export function readRecord(folder: string): RecordReading {
+  const file = join(folder, RECORD_FILE);
+  if (!existsSync(file)) {
+    const isOldExport = isPackage(folder) && !existsSync(join(folder, 'docs', 'templates'));
+    return isOldExport
+      ? { type: 'record', record: inferRecord(folder) }
+      : { type: 'not an export' };
+  }
+  try {
+    return { type: 'record', record: recordSchema.parse(JSON.parse(readText(file))) };
+  } catch {
+    return { type: 'unreadable' };
+  }
+}
+
+/**
+ * Earlier versions wrote no record. Their programs are listed without a hash, so that an update
+ * takes them for edited, and backs them up.
+ */
+function inferRecord(folder: string): ExportRecord {
+  const labs = COLLECTIONS.flatMap((collection) => labsIn(join(folder, collection)));
+  const programs = ['bin', 'cli', 'grader'].flatMap((name) => [
+    ...readSources(name, folder).keys(),
+  ]);
+  return {
+    version: 1,
+    audience: 'students',
+    labs,
+    references: labs.filter((slug) => existsSync(join(folder, 'solutions', slug))),
+    files: Object.fromEntries(programs.map((name) => [name, ''])),
+  };
+}

@@ -1,0 +1,71 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { hashesOf, RECORD_FILE, readRecord } from './export-record.ts';
+import { applyUpdate, planUpdate } from './export-update.ts';
+
+const filesOf = (texts: Record<string, string>) =>
+  new Map(Object.entries(texts).map(([name, text]) => [name, Buffer.from(text)]));
+
+function folderWith(texts: Record<string, string>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'faultlab-update-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, text] of Object.entries(texts)) {
+    mkdirSync(join(folder, name, '..'), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  return folder;
+}
+
+const textsIn = (folder: string) =>
+  Object.fromEntries(
+    readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]),
+  );
+
+test.each([
+  // Last export, the copy, the new export → the copy, the backup.
+  ['is new', undefined, undefined, 'new', 'new', undefined],
+  ['has changed in the course', 'old', 'old', 'new', 'new', undefined],
+  ['was checked out with CRLF', 'old\n', 'old\r\n', 'new', 'new', undefined],
+  ['has left the course', 'old', 'old', undefined, undefined, undefined],
+  ['is the instructor’s own', undefined, 'mine', undefined, 'mine', undefined],
+  ['was edited', 'old', 'mine', 'old', 'mine', undefined],
+  ['was removed', 'old', undefined, 'old', undefined, undefined],
+  ['was edited, and has changed', 'old', 'mine', 'new', 'new', 'mine'],
+  ['was edited, and has left', 'old', 'mine', undefined, undefined, 'mine'],
+  ['is in the way', undefined, 'mine', 'new', 'new', 'mine'],
+])('an update of a file that %s', (_, exported, present, wanted, result, backup) => {
+  const only = (file: string | undefined): Record<string, string> => (file ? { file } : {});
+  const [folder, backupFolder] = [folderWith(only(present)), folderWith({})];
+  const files = filesOf(only(wanted));
+  const update = planUpdate(folder, hashesOf(filesOf(only(exported))), files);
+  applyUpdate(update, files, { folder, backupFolder });
+  expect([textsIn(folder), textsIn(backupFolder)]).toEqual([only(result), only(backup)]);
+});
+
+test('an export without a record is known by its folders', () => {
+  const folder = folderWith({
+    'package.json': '{"name": "faultlab"}',
+    'grader/old.ts': '',
+    'labs/raft/lab.ts': '',
+    'labs/kit/calls.ts': '',
+    'outages/github-2018/lab.ts': '',
+    'solutions/raft/raft.ts': '',
+  });
+  expect(readRecord(folder)).toMatchObject({
+    record: { labs: ['raft', 'github-2018'], references: ['raft'], files: { 'grader/old.ts': '' } },
+  });
+});
+
+test.each([
+  ['a/b..c', 1, 'record'],
+  ['a/b', 2, 'unreadable'],
+  ['../outside', 1, 'unreadable'],
+  ['a/../../outside', 1, 'unreadable'],
+  ['a\\..\\..\\outside', 1, 'unreadable'],
+])('a record that names %s, in version %i: %s', (name, version, type) => {
+  const record = { version, audience: 'students', labs: [], references: [], files: { [name]: '' } };
+  const folder = folderWith({ [RECORD_FILE]: `\ufeff${JSON.stringify(record)}\r\n` });
+  expect(readRecord(folder).type).toBe(type);
+});

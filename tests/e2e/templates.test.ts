@@ -1,0 +1,169 @@
+/**
+ * Runs the commands of the templates for CI platforms, in the copies of the course that they are
+ * for. The platforms themselves are not used. `image.test.ts` has the templates that need Docker.
+ */
+import { spawnSync } from 'node:child_process';
+import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { ROOT } from '../../grader/os/root.ts';
+import { pointsIn, SUBMISSIONS, writeClass, writeFile, writeWorkspace } from './parrot.ts';
+import { LONG, lab, run, temporaryFolder } from './shell.ts';
+
+const TEMPLATES = join(ROOT, 'docs', 'templates');
+
+/** The runner of Classroom 50 sets these. */
+const CLASSROOM_ENV = Object.fromEntries(
+  'CLASSROOM ASSIGNMENT ASSIGNMENT_TYPE OWNER SUBMISSION_TAG COMMIT_URL RELEASE_URL'
+    .split(' ')
+    .map((name) => [name, 'individual']),
+);
+
+const base = temporaryFolder();
+const inBase = (...names: string[]) => join(base(), ...names);
+const read = (...names: string[]) => readFileSync(join(...names), 'utf8');
+
+function isInstalled(program: string): boolean {
+  const isFound = spawnSync(program, ['--version']).status === 0;
+  if (!isFound) console.warn(`skipped: there is no ${program}`);
+  return isFound;
+}
+
+test('each template is run by one of these tests', () => {
+  const tests = ['templates', 'image', 'gradescope'].map((name) =>
+    read(import.meta.dirname, `${name}.test.ts`),
+  );
+  const untested = readdirSync(TEMPLATES).filter((name) => !tests.join().includes(name));
+  expect(untested).toEqual([]);
+});
+
+interface Step {
+  readonly run?: string;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+interface Workflow {
+  readonly env?: Step['env'];
+  readonly jobs: Record<string, { steps: Step[]; strategy: { matrix: Record<string, unknown[]> } }>;
+}
+
+/** `npm ci` is tested with the export, so here it only checks for a lockfile. `sudo` grants nothing. */
+function platformEnv() {
+  const commands = {
+    npm: 'test "$1" = ci && test -f package-lock.json',
+    sudo: 'exec "$@"',
+    npx: 'test "$1" != --no-install || shift; test "$1" = lab && shift && exec node bin/lab.mjs "$@"',
+  };
+  for (const [name, body] of Object.entries(commands)) {
+    writeFile(inBase('bin', name), `#!/bin/sh\n${body}\n`);
+    chmodSync(inBase('bin', name), 0o755);
+  }
+  return {
+    PATH: `${inBase('bin')}${delimiter}${process.env.PATH}`,
+    GITHUB_STEP_SUMMARY: inBase('step-summary.md'),
+  };
+}
+
+/** Runs the commands of a job as GitHub does, with these values of its matrix. All must succeed. */
+async function runJob(
+  { env, jobs }: Workflow,
+  name: string,
+  { cwd, matrix = {} }: { cwd: string; matrix?: Record<string, unknown> },
+): Promise<void> {
+  const expand = (text: string) =>
+    text.replaceAll(/\$\{\{ matrix\.(\w+) \}\}/g, (_, key) => String(matrix[key]));
+  const steps = jobs[name]?.steps.filter((step) => step.run !== undefined) ?? [];
+  expect(steps).not.toEqual([]);
+  for (const step of steps) {
+    const variables = Object.entries({ ...env, ...step.env }).map(([key, value]) => [
+      key,
+      expand(value),
+    ]);
+    await run('bash', ['-eo', 'pipefail', '-c', expand(step.run ?? '')], {
+      cwd,
+      env: { ...platformEnv(), ...Object.fromEntries(variables) },
+    });
+  }
+}
+
+describe('the templates', LONG, () => {
+  const students = () => inBase('students');
+  const grader = () => inBase('faultlab');
+
+  beforeAll(async () => {
+    const cwd = writeWorkspace(inBase('instructor'));
+    await lab('export ../students --labs parrot', { cwd });
+    await lab('export ../faultlab --labs parrot --for-grading', { cwd });
+    for (const copy of [students(), grader()])
+      symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
+    writeFile(join(students(), 'work', 'parrot', 'parrot.ts'), SUBMISSIONS.hardCoded);
+  });
+
+  test.skipIf(!isInstalled('actionlint'))('actionlint finds nothing in the workflows', async () => {
+    const workflows = readdirSync(TEMPLATES).filter((name) => name.startsWith('github-'));
+    const files = workflows.map((name) => join(TEMPLATES, name));
+    await run('actionlint', [...files, join(ROOT, '.github', 'workflows', 'ci.yml')], {
+      cwd: ROOT,
+    });
+  });
+
+  test('github-grade.yml grades the open part of a student’s work', async () => {
+    const workflow = parse(read(students(), '.github', 'workflows', 'grade.yml'));
+    await runJob(workflow, 'grade', { cwd: students() });
+    expect(JSON.parse(read(students(), 'report.json'))).toMatchObject({ earned: 60, points: 60 });
+    expect(read(inBase('step-summary.md'))).toContain('60/60 points');
+  });
+
+  test('gitlab-ci.yml writes its artifacts', async () => {
+    const { script, artifacts } = parse(read(TEMPLATES, 'gitlab-ci.yml')).grade;
+    await run('bash', ['-ec', script.join('\n')], { cwd: students(), env: platformEnv() });
+    for (const file of [...artifacts.paths, artifacts.reports.junit])
+      expect(read(students(), file)).toContain('a text comes back');
+  });
+
+  test('github-class.yml grades a class in shards, with the hidden part', async () => {
+    const workflow: Workflow = parse(read(grader(), '.github', 'workflows', 'class.yml'));
+    writeClass(join(grader(), 'submissions'));
+    for (const shard of workflow.jobs.part?.strategy.matrix.shard ?? []) {
+      await runJob(workflow, 'part', { cwd: grader(), matrix: { shard } });
+      // The artifact of this shard.
+      await run('sh', ['-c', `mkdir -p parts && mv grades parts/grades-${shard}`], {
+        cwd: grader(),
+      });
+    }
+    await runJob(workflow, 'merge', { cwd: grader() });
+    expect(pointsIn(join(grader(), 'grades'))).toEqual({ ada: 100, bob: 60 });
+  });
+
+  test('github-tla.yml checks a specification', async () => {
+    const module = [
+      '---- MODULE Spec ----',
+      'VARIABLE x',
+      'Init == x = TRUE',
+      "Next == x' = ~x",
+      '====',
+    ];
+    writeFile(join(students(), 'specs', 'Spec.tla'), module.join('\n'));
+    writeFile(join(students(), 'specs', 'Spec.cfg'), 'INIT Init\nNEXT Next\n');
+    const workflow = parse(read(TEMPLATES, 'github-tla.yml'));
+    await runJob(workflow, 'check', { cwd: students(), matrix: { spec: 'Spec' } });
+    expect(read(inBase('step-summary.md'))).toMatch(/\b2 (distinct )?states/);
+  });
+
+  test.skipIf(!isInstalled('python3'))(
+    'classroom50-autograder.py uses the grader beside it',
+    async () => {
+      cpSync(join(TEMPLATES, 'classroom50-autograder.py'), inBase('autograder.py'));
+      await run('python3', [inBase('autograder.py')], {
+        cwd: students(),
+        env: { ...platformEnv(), ...CLASSROOM_ENV },
+      });
+      expect(JSON.parse(read(students(), 'result.json'))).toMatchObject({
+        score: 60,
+        'max-score': 100,
+      });
+      expect(existsSync(join(students(), 'release-body.md'))).toBe(true);
+    },
+  );
+});

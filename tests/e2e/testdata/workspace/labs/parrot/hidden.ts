@@ -1,0 +1,3 @@
+import { part } from './hidden/part.ts';
+
+export default [part];

@@ -1,0 +1,20 @@
+import type { Scenario } from 'faultlab';
+import { caseOf } from 'faultlab/kit';
+
+export const repeats = (id: string, text: string, points: number): Scenario => ({
+  id,
+  title: 'a text comes back',
+  points,
+  nodes: 1,
+  seeds: { test: 1, grade: 1 },
+  lookAt: 'what does repeat return?',
+  run(cluster) {
+    cluster.run(1);
+    const answer = cluster.invoke(caseOf(cluster, cluster.nodes), 'repeat', text);
+    cluster.expect(answer === text, {
+      ruleId: 'repeats',
+      rule: 'A text comes back',
+      evidence: `the answer was ${String(answer)}`,
+    });
+  },
+});

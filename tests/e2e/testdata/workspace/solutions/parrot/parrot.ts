@@ -1,0 +1,5 @@
+export default class Parrot {
+  repeat(text: string): string {
+    return text;
+  }
+}
