@@ -6,12 +6,12 @@
 import type { NodeId } from '../node.ts';
 import type { Failure } from '../results/report.ts';
 import type { DiskRequest } from '../sim/disk-request.ts';
-import { kindOf, peersOf } from '../sim/names.ts';
+import { peersOf } from '../sim/names.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
 import type { Delivery } from './delivery.ts';
-import type { NodeRules } from './node-rules.ts';
+import { methodsFor, type NodeRules } from './node-rules.ts';
 import type { SimProcess } from './process.ts';
 import type { ProcessEnvironment, RpcCall } from './process-environment.ts';
 import type { Recorder } from './recorder.ts';
@@ -198,11 +198,4 @@ function hintForError(error: string): { lookAt?: string } {
   return /^(Type|Reference|Range)Error\b/.test(error)
     ? { lookAt: 'what does this line take for granted, and when does it not hold?' }
     : {};
-}
-
-const isList = (methods: NodeRules['methods']): methods is readonly string[] =>
-  Array.isArray(methods);
-
-function methodsFor(methods: NodeRules['methods'], node: NodeId): readonly string[] {
-  return (isList(methods) ? methods : methods[kindOf(node)]) ?? [];
 }

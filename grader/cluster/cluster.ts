@@ -26,6 +26,7 @@ import { type ArgumentsOf, type FaultTarget, inject, type SimFaultName } from '.
 import { judgeLinearizable } from './history-failure.ts';
 import type { ChartSeries, Cluster, CpuUse, Invariant, RequestOutcome } from './interface.ts';
 import { ClusterInvariantContext } from './invariant-context.ts';
+import { ManualControl } from './manual-control.ts';
 import type { NodeRules } from './node-rules.ts';
 import { SimProcess } from './process.ts';
 import type { CrashPoint } from './process-environment.ts';
@@ -274,6 +275,11 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
 
   filter(decide: ((message: WireMessage) => FilterDecision) | undefined): void {
     this.#network.filter = decide;
+  }
+
+  /** Creates the controls with which a run is steered. Call it before the nodes boot. */
+  createManualControl(): ManualControl {
+    return new ManualControl({ ...this.#faultTarget, delivery: this.#delivery });
   }
 
   /** The choices that the scheduler of {@link reorder} has made. */

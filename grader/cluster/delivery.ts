@@ -41,6 +41,25 @@ interface InFlightMessage extends RecordedMessage {
   readonly body: unknown;
   /** The message is a duplicate that the network has made. */
   readonly isCopy: boolean;
+  readonly sentMs: number;
+}
+
+/** A message that has been taken out of the network, and what can be done with it. */
+export interface InterceptedMessage {
+  readonly wire: WireMessage;
+  readonly sentMs: number;
+  readonly isCopy: boolean;
+  /** Whether it is a reply to an incarnation that has ended, and so can never arrive. */
+  isOrphaned(): boolean;
+  arrive(): void;
+  lose(reason: string): void;
+  copy(): InterceptedMessage;
+}
+
+/** Takes the messages that it `wants` out of the network, instead of letting them arrive. */
+export interface Interceptor {
+  wants(wire: WireMessage): boolean;
+  take(message: InterceptedMessage): void;
 }
 
 export class Delivery {
@@ -55,6 +74,7 @@ export class Delivery {
   #messageCount = 0;
   /** While this scheduler is active, it decides when messages arrive, not the network. */
   scheduler: DeliveryScheduler | undefined;
+  #interceptor: Interceptor | undefined;
 
   constructor(options: DeliveryOptions) {
     this.#simulation = options.simulation;
@@ -104,6 +124,17 @@ export class Delivery {
     return this.#transmit(from, call.caller, call, value);
   }
 
+  /**
+   * Passes messages to an interceptor, including those in flight. It sees only messages that were
+   * sent after it was first set, or in a run with a trace.
+   */
+  intercept(interceptor: Interceptor): void {
+    this.#interceptor = interceptor;
+    const isWanted = ({ wire }: InFlightMessage) => wire !== undefined && interceptor.wants(wire);
+    for (const message of this.#simulation.withdraw(this.#arrive, isWanted)) this.#arrive(message);
+    this.scheduler?.flush();
+  }
+
   /** Copies, records and routes a message. Returns an error message, or '' on success. */
   #transmit(from: SimProcess, to: SimProcess, call: RpcCall<SimProcess>, value: unknown): string {
     const kind = from === call.caller ? 'request' : 'reply';
@@ -119,7 +150,8 @@ export class Delivery {
     const hash = api.meter.hash;
     this.#recorder.countMessage(kind, method, sizeBytes);
     let wireMessage: WireMessage | undefined;
-    if (this.#hooks.observesMessages || this.#network.filter || this.#recorder.trace.isRecording) {
+    const isObserved = this.#hooks.observesMessages || this.#network.filter || this.#interceptor;
+    if (isObserved || this.#recorder.trace.isRecording) {
       const snapshot = snapshotOf(body);
       if (kind === 'request') call.args = snapshot;
       wireMessage = {
@@ -142,6 +174,7 @@ export class Delivery {
       incarnation: to.incarnation,
       body,
       isCopy: false,
+      sentMs: this.#simulation.nowMs,
     };
     from.lastSentMs = this.#simulation.nowMs;
     this.#recorder.recordSend(from, message);
@@ -159,6 +192,7 @@ export class Delivery {
     const ordinal = network.nextOrdinal(from, to);
     const decision = message.wire && this.#filter(message.wire);
     if (network.isCut(from, to)) return 'cut';
+    if (this.#isIntercepted(message)) return undefined;
     if (this.#dropped?.has(message.number)) return 'what if';
     if (decision === 'drop') return 'filtered';
     if (decision === undefined && network.isDropped(from, to, ordinal)) return 'dropped';
@@ -173,10 +207,35 @@ export class Delivery {
         ? network.extraCopyMs(from, to, ordinal)
         : (decision?.duplicateAfterMs ?? network.duplicateMs(from, to, ordinal));
     if (duplicateDelayMs === undefined) return undefined;
-    this.#recorder.countFault('duplicated');
-    const body = message.to.realm.api.copy(message.body);
-    this.#scheduleArrival({ ...message, body, isCopy: true }, latencyMs + duplicateDelayMs);
+    this.#scheduleArrival(this.#duplicate(message), latencyMs + duplicateDelayMs);
     return undefined;
+  }
+
+  #duplicate(message: InFlightMessage): InFlightMessage {
+    this.#recorder.countFault('duplicated');
+    return { ...message, body: message.to.realm.api.copy(message.body), isCopy: true };
+  }
+
+  /** Passes a message to the interceptor, if there is one that wants it. */
+  #isIntercepted(message: InFlightMessage): boolean {
+    const { wire } = message;
+    if (wire === undefined || !this.#interceptor?.wants(wire)) return false;
+    this.#interceptor.take(this.#interceptedOf(message, wire));
+    return true;
+  }
+
+  #interceptedOf(message: InFlightMessage, wire: WireMessage): InterceptedMessage {
+    const { to, call, sentMs, isCopy } = message;
+    return {
+      wire,
+      sentMs,
+      isCopy,
+      isOrphaned: () =>
+        to === call.caller && (!to.isUp || to.incarnation !== call.callerIncarnation),
+      arrive: () => this.#reachReceiver(message),
+      lose: (reason) => this.#recorder.recordLoss(to, message, reason),
+      copy: () => this.#interceptedOf(this.#duplicate(message), wire),
+    };
   }
 
   /** The filter runs while the sender is on the stack, which must not get its exceptions. */
@@ -198,12 +257,16 @@ export class Delivery {
   }
 
   readonly #arrive = (message: InFlightMessage): void => {
+    if (!this.#isIntercepted(message)) this.#reachReceiver(message);
+  };
+
+  #reachReceiver(message: InFlightMessage): void {
     const { from, to, call } = message;
     // A request reaches the receiver's current incarnation. A reply is dropped after a restart.
     const incarnation = from === call.caller ? to.incarnation : message.incarnation;
     if (this.#network.isCut(from.index, to.index)) this.#recorder.recordLoss(to, message, 'cut');
     else to.deliver(incarnation, this.#deliver, message);
-  };
+  }
 
   readonly #deliver = (message: InFlightMessage): void => {
     const { from, to, call, wire, body, isCopy } = message;

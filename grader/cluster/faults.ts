@@ -206,8 +206,9 @@ const FAULTS = {
     });
   }),
   clockRate: fault({ node, rate: number(0.01, 100) }, (target, { node, rate }) => {
-    const { recorder, announce, simulation } = target;
-    target.process(node).clock.setRate(rate, simulation.nowUs);
+    const { recorder, announce } = target;
+    const { clock, timeline } = target.process(node);
+    clock.setRate(rate, timeline.nowUs);
     recorder.countFault('clock');
     const speed = rate === 1 ? 'normal' : `${rate} ×`;
     announce(`the clocks of ${node} run at ${speed} speed`, { clock: { node, rate } });

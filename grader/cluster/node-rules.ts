@@ -1,3 +1,5 @@
+import type { NodeId } from '../node.ts';
+import { kindOf } from '../sim/names.ts';
 import type { Formatter } from './contract.ts';
 
 /** The part of a lab's definition that a cluster needs in order to run its nodes. */
@@ -40,4 +42,12 @@ export interface Randomization {
    * kinds must tolerate skew: `{ m: 60_000 }`.
    */
   readonly clocksApartMs: number | Readonly<Record<string, number>>;
+}
+
+const isList = (methods: NodeRules['methods']): methods is readonly string[] =>
+  Array.isArray(methods);
+
+/** The methods that one node must have. */
+export function methodsFor(methods: NodeRules['methods'], node: NodeId): readonly string[] {
+  return (isList(methods) ? methods : methods[kindOf(node)]) ?? [];
 }

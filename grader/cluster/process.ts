@@ -17,6 +17,7 @@ import { performUnsynced } from '../sim/disk-request.ts';
 import { PendingMap } from '../sim/pending-map.ts';
 import { ChoiceKind, keyed, keyedBits } from '../sim/prng.ts';
 import { EventGroup, type SimEvent } from '../sim/queue.ts';
+import type { Simulation } from '../sim/simulation.ts';
 import { DiskCalls } from './disk-calls.ts';
 import type { RequestOutcome } from './interface.ts';
 import type { CrashPoint, ProcessEnvironment, RpcCall } from './process-environment.ts';
@@ -66,6 +67,7 @@ export class SimProcess implements HostFunctions, HostedNode {
   readonly #diskCalls: DiskCalls<SimProcess>;
   /** The CPUs of the node and their queue. */
   readonly cpu: CpuQueue;
+  #timeline: Simulation;
   #timers = new PendingMap<SimEvent>();
   /** The timers and RPC timeouts of this incarnation. */
   #timerGroup = new EventGroup();
@@ -97,6 +99,7 @@ export class SimProcess implements HostFunctions, HostedNode {
     this.index = index;
     this.realm = realm;
     this.#environment = environment;
+    this.#timeline = environment.simulation;
     this.clock = new NodeClock(startMs);
     this.diskQueue = new DiskQueue(environment.simulation, index);
     this.#diskCalls = new DiskCalls<SimProcess>(this, environment);
@@ -109,6 +112,28 @@ export class SimProcess implements HostFunctions, HostedNode {
 
   get slot(): number {
     return this.index;
+  }
+
+  /** The time that the clocks and timers follow: the cluster's, unless the node is steered. */
+  get timeline(): Simulation {
+    return this.#timeline;
+  }
+
+  /** Switches to another timeline. The clocks do not jump, and timers keep their delays. */
+  follow(timeline: Simulation): void {
+    this.clock.rebase(this.#timeline.nowUs, timeline.nowUs);
+    this.#timeline.transfer(this.#timerGroup, timeline);
+    this.#timeline = timeline;
+  }
+
+  /** The time until the next timer or RPC timeout; undefined if there is none. */
+  get nextTimerUs(): number | undefined {
+    return this.#timeline.usUntilNext(this.#timerGroup);
+  }
+
+  /** The number of calls of the workload that have not completed yet. */
+  get pendingRequestCount(): number {
+    return this.#requests.size;
   }
 
   /** Describes the submission's code that is running now, if any. */
@@ -269,12 +294,7 @@ export class SimProcess implements HostFunctions, HostedNode {
   /** Starts the timeout of an RPC that this incarnation has sent. */
   startTimeout(call: RpcCall<SimProcess>, timeoutMs: number): void {
     const delayUs = this.clock.toSimulationUs(timeoutMs);
-    call.timeout = this.#environment.simulation.schedule(
-      delayUs,
-      this.#onCallTimeoutDue,
-      call,
-      this.#timerGroup,
-    );
+    call.timeout = this.#timeline.schedule(delayUs, this.#onCallTimeoutDue, call, this.#timerGroup);
   }
 
   readonly #onCallTimeoutDue = (call: RpcCall<SimProcess>) =>
@@ -323,11 +343,11 @@ export class SimProcess implements HostFunctions, HostedNode {
   // The rest implements `HostFunctions`, which the realm calls.
 
   wallMs(): number {
-    return this.clock.wallMs(this.#environment.simulation.nowUs);
+    return this.clock.wallMs(this.#timeline.nowUs);
   }
 
   monotonicMs(): number {
-    return this.clock.monotonicMs(this.#environment.simulation.nowUs);
+    return this.clock.monotonicMs(this.#timeline.nowUs);
   }
 
   send(peer: NodeId, method: string, args: unknown, callId: number, timeoutMs: number): string {
@@ -397,9 +417,8 @@ export class SimProcess implements HostFunctions, HostedNode {
       this.#environment.onProgramFailure(this, 'contract', 'setTimeout', text, '');
       return;
     }
-    const { simulation } = this.#environment;
     const delayUs = this.clock.toSimulationUs(delayMs);
-    this.#timers.add(id, simulation.schedule(delayUs, this.#onTimerDue, id, this.#timerGroup));
+    this.#timers.add(id, this.#timeline.schedule(delayUs, this.#onTimerDue, id, this.#timerGroup));
   }
 
   clearTimer(id: number): void {

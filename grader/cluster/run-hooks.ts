@@ -9,13 +9,13 @@ import type { Finding } from '../results/report.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Invariant, InvariantContext } from './interface.ts';
 
-/** Thrown to end a run with a finding. */
+/** Thrown to end a run early. Without a finding, nothing is held against the submission. */
 export class RunEnded extends Error {
   override readonly name = 'RunEnded';
-  readonly finding: Finding;
+  readonly finding: Finding | undefined;
 
-  constructor(finding: Finding) {
-    super(finding.rule);
+  constructor(finding?: Finding) {
+    super(finding?.rule);
     this.finding = finding;
   }
 }

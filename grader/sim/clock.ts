@@ -46,8 +46,13 @@ export class NodeClock {
 
   /** @param rate the speed relative to virtual time, from 0.01 to 100 */
   setRate(rate: number, nowUs: number): void {
-    this.#localUs = this.#elapsedMs(nowUs) * 1000;
-    this.#sinceUs = nowUs;
+    this.rebase(nowUs, nowUs);
     this.#rate = rate;
+  }
+
+  /** Makes the clocks show at `toUs` what they show at `fromUs`, to follow another timeline. */
+  rebase(fromUs: number, toUs: number): void {
+    this.#localUs = this.#elapsedMs(fromUs) * 1000;
+    this.#sinceUs = toUs;
   }
 }

@@ -54,6 +54,12 @@ export class DeliveryScheduler {
     this.#scheduleNext();
   }
 
+  /** Ends the schedule, and lets all held messages arrive at once. */
+  flush(): void {
+    this.#remaining = 0;
+    for (const { arrive } of this.#held.splice(0)) arrive();
+  }
+
   #scheduleNext(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;

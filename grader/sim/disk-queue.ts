@@ -21,6 +21,10 @@ export class DiskQueue {
     this.#node = node;
   }
 
+  get isIdle(): boolean {
+    return this.#requests.length === 0;
+  }
+
   /** Queues an operation, and returns the microseconds until it completes. */
   begin(request: DiskRequest, incarnation: number): number {
     const { seed, nowUs } = this.#simulation;

@@ -11,8 +11,9 @@ export class EventGroup {
 
 /** Times are whole microseconds of virtual time. */
 export class SimEvent {
-  readonly atUs: number;
-  readonly sequence: number;
+  /** The time and the sequence number change only when the event moves to another queue. */
+  atUs: number;
+  sequence: number;
   /** Undefined once it has been fired or cancelled. */
   fire: ((subject: never) => void) | undefined;
   /** The argument of `fire`: a closure for each event would cost more than the queue. */
@@ -97,6 +98,21 @@ export class EventQueue {
     heap[i] = last;
     timesUs[i] = lastUs;
     return top;
+  }
+
+  /** The events that will still fire, in order. */
+  get pending(): SimEvent[] {
+    return this.#heap
+      .filter(({ fire, group }) => fire !== undefined && !group?.isCancelled)
+      .sort((a, b) => a.atUs - b.atUs || a.sequence - b.sequence);
+  }
+
+  /** Removes the pending events that match, and returns them in order. */
+  remove(matches: (event: SimEvent) => boolean): SimEvent[] {
+    const { pending } = this;
+    this.#heap.length = 0;
+    for (const event of pending) if (!matches(event)) this.push(event);
+    return pending.filter(matches);
   }
 
   #grow(): void {

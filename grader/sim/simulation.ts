@@ -68,6 +68,28 @@ export class Simulation {
     return event;
   }
 
+  /** The time until the next event of a group; undefined if it has none. */
+  usUntilNext(group: EventGroup): number | undefined {
+    const next = this.#queue.pending.find((event) => event.group === group);
+    return next && next.atUs - this.nowUs;
+  }
+
+  /** Unschedules the calls of `fire` whose subjects match, and returns these in order. */
+  withdraw<T>(fire: (subject: T) => void, matches: (subject: T) => boolean): T[] {
+    return this.#queue
+      .remove((event) => event.fire === fire && matches(event.subject as T))
+      .map(({ subject }) => subject as T);
+  }
+
+  /** Moves the events of a group to another simulation. Each keeps its remaining delay. */
+  transfer(group: EventGroup, to: Simulation): void {
+    for (const event of this.#queue.remove((each) => each.group === group)) {
+      event.atUs += to.nowUs - this.nowUs;
+      event.sequence = to.#sequence++;
+      to.#queue.push(event);
+    }
+  }
+
   /**
    * Fires all events up to and including `untilUs`, and advances time to it. Returns true, without
    * advancing further, as soon as `condition` holds after an event.
