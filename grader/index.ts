@@ -80,7 +80,7 @@ export {
   type TriggerEvent,
   type TriggerStep,
 } from './lab/outage.ts';
-export { defineScenarios, type OwnScenario } from './lab/own-scenario.ts';
+export { defineScenarios, type OwnScenario, type SteeredScenario } from './lab/own-scenario.ts';
 export { type Actions, planned, type StepOf } from './lab/plan.ts';
 export type {
   DraftAnswer,
@@ -99,6 +99,14 @@ export type {
   ServerScenario,
   SpecificationScenario,
 } from './lab/scenario.ts';
+export type {
+  ClusterGoal,
+  GoalAttempt,
+  NodeGoal,
+  Steering,
+  SteeringOperation,
+} from './lab/steering.ts';
+export type { SteeringStep } from './lab/steering-script.ts';
 export type { NodeId } from './node.ts';
 export { causalChainOf, whatCaused, whichLine } from './questions/about-code.ts';
 export { whatChanged, whatHappenedBefore } from './questions/about-order.ts';

@@ -15,6 +15,7 @@ export const commands = {
   hunt: () => import('./hunt.ts'),
   replay: () => import('./replay.ts'),
   view: () => import('./view.ts'),
+  steer: () => import('./steer.ts'),
   conform: () => import('./conform.ts'),
   up: () => import('./up.ts'),
   shell: () => import('./shell.ts'),

@@ -1,7 +1,6 @@
 /** `lab replay [lab] [scenario]`: repeats one run and prints its events. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { legendOf } from '../../grader/lab/load.ts';
-import { nodeCountsOf } from '../../grader/lab/scenario.ts';
 import { detailLines, problemLines } from '../../grader/report/terminal.ts';
 import { explainNotation } from '../../grader/results/legend.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
@@ -62,7 +61,7 @@ export const command = defineCommand({
   async run(ui, { lab: slug, scenario: id, ...options }) {
     const run = await runFromArgs(slug, id, options);
     const { seed } = run.options;
-    const names = nodeIdsFor(run.lab, nodeCountsOf(run.scenario, seed), seed);
+    const names = nodeIdsFor(run.lab, run.scenario, seed);
     if (options.node !== undefined && !names.includes(options.node)) {
       const what = `${run.scenario.id} has no node ${JSON.stringify(options.node)} with seed ${seed}`;
       throw new UsageError({ what, allowed: names, todo: 'give one of these names' });

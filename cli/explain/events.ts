@@ -3,7 +3,6 @@
  */
 import { withSession } from '../../grader/grading/replay.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
-import { nodeCountsOf } from '../../grader/lab/scenario.ts';
 import { RecordedRun } from '../../grader/questions/recorded-run.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
 import { formatBareSeconds } from '../../grader/results/text.ts';
@@ -35,7 +34,7 @@ export async function showEvents(
     throw new UsageError({ what, allowed: ids, todo: 'give one of these runs' });
   }
   const { scenario, seed } = explainedRun;
-  const names = nodeIdsFor(lab, nodeCountsOf(scenario, seed), seed);
+  const names = nodeIdsFor(lab, scenario, seed);
   if (filter.node !== undefined && !names.includes(filter.node)) {
     const what = `${scenario.id} has no node ${JSON.stringify(filter.node)}`;
     throw new UsageError({ what, allowed: names, todo: 'give one of these names' });

@@ -9,11 +9,13 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { beginLab } from '../workspace/begin.ts';
 import { findLab } from '../workspace/select.ts';
+import { bodyOf } from './body.ts';
 import { liveClusters } from './clusters.ts';
 import { followTrack, progressOf, readHint } from './progress.ts';
 import { Quizzes } from './questions.ts';
 import { replayForPage, testForPage } from './runs.ts';
 import { watchSaves } from './saves.ts';
+import { addSteeringRoutes } from './steering.ts';
 
 const BODY_BYTES_MAX = 1_000_000;
 
@@ -54,6 +56,8 @@ export function createApi(ui: Ui, root: string): Hono {
     c.json(await quizzes.answer(await labOf(c), await bodyOf(c, ATTEMPT))),
   );
 
+  addSteeringRoutes(api, root);
+
   api.post('/labs/:lab/test', async (c) => {
     const [lab, { only }] = [await labOf(c), await bodyOf(c, TEST)];
     const { signal } = c.req.raw;
@@ -84,15 +88,6 @@ export function createApi(ui: Ui, root: string): Hono {
     });
   });
   return api;
-}
-
-/** @throws {UsageError} if the body is not JSON of this shape */
-export async function bodyOf<Body>(c: Context, schema: z.ZodType<Body>): Promise<Body> {
-  const { data, error } = schema.safeParse(await c.req.json().catch(() => undefined));
-  if (error === undefined) return data;
-  const [issue] = error.issues;
-  const what = `${issue?.path.join('.') || 'the request'} is not valid: ${issue?.message}`;
-  throw new UsageError({ what, todo: 'correct it, or reload the page' });
 }
 
 function rejectLargeBody(): never {

@@ -77,19 +77,15 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const { id: scenarioId } = requireScenario(anyLab, id);
   const lab = requireSimulation(anyLab, () => notReplayableError(anyLab, scenarioId, choice.seed));
   const scenario = findSimulatedScenario(lab, scenarioId) as Scenario;
-  const mutant = choice.mutant === undefined ? undefined : await mutantOf(entry, choice.mutant);
-  const isReference = mutant !== undefined || choice.solution === true;
-  const program = {
-    lab: slug,
-    submission: isReference ? requireSolution(slug) : startedFolder(root, lab),
-    uses: isReference ? referencesOf(lab) : rememberedReferences(root, lab),
-    ownScenarios,
-    ...(mutant === undefined ? {} : { edits: mutant.edit }),
-  };
+  const program = { ...(await chooseProgram(root, lab, choice)), ownScenarios };
+  const isReference = choice.mutant !== undefined || choice.solution === true;
   const seed =
     choice.schedule?.seed ??
     choice.seed ??
-    (mutant ? await firstFailingSeed(program, scenario.id) : lastSeed(root, slug, scenario.id));
+    scenario.script?.seed ??
+    (choice.mutant
+      ? await firstFailingSeed(program, scenario.id)
+      : lastSeed(root, slug, scenario.id));
   const options: RunOptions = { ...program, scenario: scenario.id, seed };
   const flags = [
     ...(choice.shrunk ? ['--shrunk'] : []),
@@ -110,6 +106,24 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
         ? await shrink(options)
         : undefined;
   return { lab, scenario, options, command, shrunk };
+}
+
+/** The student's code, the reference or a mutant. @throws {UsageError} if it does not exist */
+export async function chooseProgram(
+  root: string,
+  lab: SimulatedLab,
+  choice: Pick<RunChoice, 'solution' | 'mutant'>,
+): Promise<Omit<OpenOptions, 'debugging'>> {
+  const { slug } = lab;
+  const mutant =
+    choice.mutant === undefined ? undefined : await mutantOf(findLab(slug), choice.mutant);
+  const isReference = mutant !== undefined || choice.solution === true;
+  return {
+    lab: slug,
+    submission: isReference ? requireSolution(slug) : startedFolder(root, lab),
+    uses: isReference ? referencesOf(lab) : rememberedReferences(root, lab),
+    ...(mutant === undefined ? {} : { edits: mutant.edit }),
+  };
 }
 
 /**

@@ -9,6 +9,7 @@ import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { customLabFile } from '../../grader/os/paths.ts';
 import { withOwnScenarios } from '../../grader/runners/simulation/own-scenarios.ts';
+import { steeredScenarioSchema } from '../../grader/steering/schema.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { labFolder, ROOT } from './root.ts';
 import { displayPath, workFolder } from './workspace.ts';
@@ -49,16 +50,22 @@ function schemaFor({ parts }: Lab) {
     seeds: count.optional(),
     sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
   });
-  return z.array(scenario, 'its default export must be defineScenarios([…])');
+  // A union would report the problems of both forms, so `steps` decides which one applies.
+  const eitherForm = z.unknown().check(({ value, issues }) => {
+    const form = 'steps' in Object(value) ? steeredScenarioSchema : scenario;
+    for (const { path, message } of form.safeParse(value).error?.issues ?? [])
+      issues.push({ code: 'custom', input: value, path, message });
+  });
+  return z.array(eitherForm, 'its default export must be defineScenarios([…])');
 }
 
 function shapeError(source: string, { issues: [issue] }: z.ZodError): UsageError {
   const [index, ...fields] = issue?.path ?? [];
-  const where =
-    index === undefined ? [] : [[`scenario ${Number(index) + 1}`, ...fields].join(', ')];
+  const path = fields.join(', ').replace(/^steps, (\d+)/, (_, step) => `step ${Number(step) + 1}`);
+  const where = index === undefined ? [] : [`scenario ${Number(index) + 1}${path && `, ${path}`}`];
   return new UsageError({
     what: [displayPath(source), ...where, issue?.message].join(': '),
-    todo: 'correct it; a scenario has title and run, and may have part, nodes, seeds and sweep',
+    todo: 'correct it; a scenario has title and run, and may have part, nodes, seeds and sweep;\n      one of lab steer has title, basedOn and steps',
   });
 }
 

@@ -15,7 +15,19 @@ export type Route =
       readonly lab: string;
       readonly run?: RunChoice | undefined;
       readonly event?: number | undefined;
+      readonly start?: SteeringOptions | undefined;
     };
+
+/** The options of `lab steer`. */
+export interface SteeringOptions {
+  readonly part?: string | undefined;
+  readonly nodes?: string | undefined;
+  /** The seed of an empty cluster. */
+  readonly seed?: number | undefined;
+  readonly atMs?: number | undefined;
+  readonly solution?: boolean | undefined;
+  readonly mutant?: string | undefined;
+}
 
 export interface RunRoute {
   readonly page: 'run';
@@ -42,7 +54,11 @@ export function hrefOf(route: Route): string {
         number: route.eventNumber,
       });
     case 'steer':
-      return withQuery(`#/labs/${route.lab}/steer`, { ...queryOf(route.run), event: route.event });
+      return withQuery(`#/labs/${route.lab}/steer`, {
+        ...steeringQueryOf(route.start),
+        ...queryOf(route.run),
+        event: route.event,
+      });
   }
 }
 
@@ -60,7 +76,8 @@ export function routeOf(fragment: string): Route | undefined {
   const scenario = query.get('scenario');
   const seed = countIn(query, 'seed') ?? 1;
   const run = scenario === null ? undefined : { scenario, seed, isShrunk: query.has('shrunk') };
-  if (page === 'steer') return { page, lab, run, event: countIn(query, 'event') };
+  if (page === 'steer')
+    return { page, lab, run, event: countIn(query, 'event'), start: steeringOptionsIn(query) };
   return (
     run && {
       page: 'run',
@@ -76,6 +93,23 @@ type Query = Readonly<Record<string, string | number | undefined>>;
 
 const queryOf = (run: RunChoice | undefined): Query =>
   run ? { scenario: run.scenario, seed: run.seed, shrunk: run.isShrunk ? 1 : undefined } : {};
+
+const steeringQueryOf = ({ atMs, solution, ...rest }: SteeringOptions = {}): Query => ({
+  ...rest,
+  at: atMs,
+  solution: solution ? 1 : undefined,
+});
+
+/** Undefined if the address has none. With a scenario, the seed belongs to its run. */
+function steeringOptionsIn(query: URLSearchParams): SteeringOptions | undefined {
+  const [part, nodes, mutant] = ['part', 'nodes', 'mutant'].map(
+    (name) => query.get(name) ?? undefined,
+  );
+  const seed = query.has('scenario') ? undefined : countIn(query, 'seed');
+  const solution = query.has('solution') || undefined;
+  const options = { part, nodes, seed, atMs: countIn(query, 'at'), solution, mutant };
+  return Object.values(options).some((value) => value !== undefined) ? options : undefined;
+}
 
 function withQuery(path: string, query: Query): string {
   const pairs = Object.entries(query).flatMap(([name, value]) =>

@@ -12,6 +12,7 @@ import type { GradeOptions, SeedChoice } from './options.ts';
 export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): readonly number[] {
   if (isSpecification(lab)) return [1];
   if ('list' in choice) return choice.list;
+  if ('script' in scenario && scenario.script?.seed !== undefined) return [scenario.script.seed];
   const seeds = seedCounts(lab, scenario);
   if ('from' in choice) return choice.from.slice(0, seeds.grade);
   const count =

@@ -24,6 +24,7 @@ import type {
   ServerScenario,
   SpecificationScenario,
 } from './scenario.ts';
+import type { Steering } from './steering.ts';
 
 /** The fields common to {@link SimulatedLab}, {@link ServerLab} and {@link SpecificationLab}. */
 export interface Lab {
@@ -81,6 +82,8 @@ export interface SimulatedLab<C extends Contract = AnyContract>
   readonly legend?: readonly LegendEntry[];
   /** Creates the picture of the protocol's state for the page of one run. */
   readonly statePicture?: () => StatePicture;
+  /** The clocks, operations and goals that `lab steer` offers. */
+  readonly steering?: Steering<C>;
   /** Measures what a solution costs. `lab test` runs it once the whole lab passes. */
   readonly benchmark?: Benchmark<C>;
   /**

@@ -1,6 +1,7 @@
 /** The scenarios that a student writes in `work/<lab>/my.scenarios.ts`. They earn no points. */
 import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Scenario } from './scenario.ts';
+import type { SteeringScript } from './steering-script.ts';
 
 export const OWN_SCENARIOS_FILE = 'my.scenarios.ts';
 
@@ -15,9 +16,14 @@ export interface OwnScenario<C extends Contract = AnyContract>
   readonly seeds?: number;
 }
 
+/** A scenario that `lab steer` has saved. It ends with the final checks of the lab. */
+export interface SteeredScenario extends SteeringScript {
+  readonly title: string;
+}
+
 /** Declares a student's scenarios. It returns its argument unchanged, and gives it its type. */
 export function defineScenarios<C extends Contract = AnyContract>(
-  scenarios: readonly OwnScenario<C>[],
-): readonly OwnScenario<C>[] {
+  scenarios: readonly (OwnScenario<C> | SteeredScenario)[],
+): readonly (OwnScenario<C> | SteeredScenario)[] {
   return scenarios;
 }

@@ -1,6 +1,7 @@
 /** The definition of a scenario: in the simulation, on real servers, or about a specification. */
 import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
+import type { NodeId } from '../node.ts';
 import type { Step } from '../results/report.ts';
 import type { Servers, ServersSpec } from '../servers/harness/cluster/servers.ts';
 import type { Drill } from '../servers/harness/drill/drill.ts';
@@ -8,7 +9,8 @@ import type { Capability } from '../servers/harness/machines/machine.ts';
 import type { ServersOf, SpecOf, SystemName } from '../servers/systems.ts';
 import type { NodeCounts, NodeIds } from '../sim/names.ts';
 import type { Draw } from '../sim/prng.ts';
-import type { Envelope } from './envelope.ts';
+import type { Envelope, OperationInput } from './envelope.ts';
+import type { SteeringScript } from './steering-script.ts';
 
 export type AnyScenario = Scenario | AnyServerScenario | SpecificationScenario;
 
@@ -123,6 +125,10 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
   readonly sizes?: readonly NodeCounts[];
   /** What the plan is drawn from. `swarm()` sets it. */
   readonly envelope?: Envelope;
+  /** How steering begins operations in place of the plan. `swarm()` sets it. */
+  readonly workload?: SteerableWorkload;
+  /** The grader sets this on a steered run. Its seed and node ids follow from the script. */
+  readonly script?: SteeringScript;
   /** Called at the start of each run, after the lab's `prepare` and before the plan. */
   readonly prepare?: (cluster: Cluster<C>) => void;
   /**
@@ -157,12 +163,21 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
   readonly run: (cluster: Cluster<C>) => void;
 }
 
+/** The workload of a random scenario, apart from its plan. */
+export interface SteerableWorkload {
+  /** The time that the nodes get to start before the first operation. */
+  readonly startMs: number;
+  operate(cluster: Cluster, input: OperationInput, draw: Draw): NodeId | undefined;
+  /** Cancels what the plan has not begun yet. Returns false if the final checks have begun. */
+  abandonPlan(cluster: Cluster): boolean;
+}
+
 /**
  * A random scenario without points, which a correct program passes with every seed. Its id is `H1`,
  * `H2` …
  */
 export interface Hunt<C extends Contract = AnyContract>
-  extends Omit<Scenario<C>, 'points' | 'seeds' | 'hidden'> {
+  extends Omit<Scenario<C>, 'points' | 'seeds' | 'hidden' | 'script'> {
   /** The parts that a submission must pass before this hunt applies to it. */
   readonly needs: readonly string[];
 }

@@ -21,6 +21,7 @@ import type {
   Scenario,
   SpecificationScenario,
 } from './scenario.ts';
+import type { NodeGoal, Steering, SteeringOperation } from './steering.ts';
 
 /** One schema for each member, so that a new member of the type cannot be forgotten here. */
 type FieldSchemas<T> = { readonly [Name in keyof Required<T>]: z.ZodType };
@@ -105,6 +106,7 @@ const scenarioFields = {
   nodes: nodeCounts,
   sizes: z.array(nodeCounts).optional(),
   envelope: envelope.optional(),
+  workload: recordSchema.optional(),
   prepare: callback.optional(),
   plan: callback.optional(),
   actions: recordSchema.optional(),
@@ -112,10 +114,32 @@ const scenarioFields = {
   sweepOf: z.array(z.string()).optional(),
   orders: count.optional(),
   bypassesWorkload: z.boolean().optional(),
-} satisfies FieldSchemas<Scenario>;
+} satisfies FieldSchemas<Omit<Scenario, 'script'>>;
 
 const { points, seeds, hidden, ...huntFields } = scenarioFields;
 const hunt = z.strictObject({ ...huntFields, needs: strings } satisfies FieldSchemas<Hunt>);
+
+const steeringScope = { parts: strings.optional(), of: strings.optional() };
+
+const steeringOperation = z.strictObject({
+  ...steeringScope,
+  input: recordSchema.optional(),
+  begin: callback.optional(),
+} satisfies FieldSchemas<SteeringOperation>);
+
+const goal = z.strictObject({
+  ...steeringScope,
+  text,
+  partners: strings.optional(),
+  isReached: callback,
+  holdsBack: callback.optional(),
+} satisfies FieldSchemas<NodeGoal>);
+
+const steering = z.strictObject({
+  clocks: z.enum(['shared', 'independent']).optional(),
+  operations: z.record(z.string(), steeringOperation).optional(),
+  goals: z.record(z.string(), goal).optional(),
+} satisfies FieldSchemas<Steering>);
 
 const serverScenario = z.strictObject({
   ...commonScenarioFields,
@@ -183,6 +207,7 @@ const simulated = z.strictObject({
   messageFormatters: recordSchema.optional(),
   diagnose: callback.optional(),
   statePicture: callback.optional(),
+  steering: steering.optional(),
   legend: z
     .array(
       z.strictObject({ pattern: z.instanceof(RegExp), text } satisfies FieldSchemas<LegendEntry>),

@@ -41,7 +41,10 @@ export interface SwarmOptions<C extends Contract, Input extends OperationInput> 
 
 /** The fields of a scenario that {@link swarm} provides. */
 export type SwarmScenario<C extends Contract> = Required<
-  Pick<Scenario<C>, 'nodes' | 'sizes' | 'envelope' | 'prepare' | 'plan' | 'actions' | 'run'>
+  Pick<
+    Scenario<C>,
+    'nodes' | 'sizes' | 'envelope' | 'workload' | 'prepare' | 'plan' | 'actions' | 'run'
+  >
 >;
 
 /** Builds a scenario or a hunt: `{ id: 'H1', title, lookAt, needs, ...swarm(options) }`. */
@@ -53,8 +56,9 @@ export function swarm<
   const untyped = options as unknown as SwarmOptions<AnyContract, OperationInput>;
   const { envelope, plan } = untyped;
   const scale = { ...DEFAULT_SCALE, ...options.scale };
+  const startMs = Math.min(...scale.startMs);
   const runOf = (cluster: Cluster) =>
-    cluster.state('swarm', () => new SwarmRun(cluster, untyped, Math.min(...scale.startMs)));
+    cluster.state('swarm', () => new SwarmRun(cluster, untyped, startMs));
   const actions = {
     operate: (cluster: Cluster, step: OperateStep) => runOf(cluster).operate(step),
     inject: (cluster: Cluster, step: InjectStep) => runOf(cluster).inject(step),
@@ -64,6 +68,11 @@ export function swarm<
     nodes: envelope.sizes[0],
     sizes: envelope.sizes,
     envelope,
+    workload: {
+      startMs,
+      operate: untyped.operate,
+      abandonPlan: (cluster) => runOf(cluster).abandonPlan(),
+    },
     prepare(cluster: Cluster) {
       runOf(cluster);
       untyped.prepare?.(cluster);
@@ -81,6 +90,7 @@ class SwarmRun {
   readonly #startMs: number;
   readonly #triggers: Triggers;
   readonly #nemesis: Nemesis;
+  #haveFinalChecksBegun = false;
 
   constructor(
     cluster: Cluster,
@@ -131,9 +141,15 @@ class SwarmRun {
       if (connectivity.remainingMs() > 0) whileFaulty?.(this.#cluster, connectivity);
   }
 
+  abandonPlan(): boolean {
+    this.#triggers.cancel();
+    return !this.#haveFinalChecksBegun;
+  }
+
   checkRecovery(): void {
     this.#awaitStart();
     this.#nemesis.recover();
+    this.#haveFinalChecksBegun = true;
     for (const { afterRecovery } of this.#options.clauses) afterRecovery?.(this.#cluster);
   }
 

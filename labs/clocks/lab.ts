@@ -4,6 +4,7 @@ import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
+import { steering } from './checks/steering.ts';
 import { eventsOf } from './checks/workload.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -50,6 +51,7 @@ export default defineLab({
   diagnose,
   clauses,
   envelope,
+  steering,
   invariants,
   hunts,
   parts: [

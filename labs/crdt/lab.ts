@@ -8,6 +8,7 @@ import { gossipChecker } from './checks/gossip.ts';
 import { trackHorizons } from './checks/set-knowledge.ts';
 import { sharedSetChecker } from './checks/shared-set.ts';
 import { stateChecker } from './checks/states.ts';
+import { steering } from './checks/steering.ts';
 import { textChecker } from './checks/text.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -73,6 +74,7 @@ export default defineLab({
   ],
   clauses,
   envelope,
+  steering,
   hunts,
   parts: [
     { id: 'A', title: 'Values that merge', scenarios: merging },

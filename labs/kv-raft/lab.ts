@@ -5,6 +5,7 @@ import { raftPicture } from '../kit/raft-picture.ts';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
+import { steering } from './checks/steering.ts';
 import { kvWorkload } from './checks/workload.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -41,6 +42,7 @@ export default defineLab({
   messageFormatters,
   clauses,
   envelope,
+  steering,
   invariants,
   hunts,
   explain,

@@ -4,6 +4,7 @@ import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
+import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { legend } from './feedback/legend.ts';
@@ -39,6 +40,7 @@ export default defineLab({
   statePicture,
   clauses,
   envelope,
+  steering,
   invariants,
   hunts,
   explain,

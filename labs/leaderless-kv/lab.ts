@@ -4,6 +4,7 @@ import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { trackParticipation } from './checks/invariants.ts';
+import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { statePicture } from './feedback/picture.ts';
@@ -32,6 +33,7 @@ export default defineLab({
   benchmark,
   explain,
   envelope,
+  steering,
   clauses,
   hunts,
   invariants: () => [trackParticipation],

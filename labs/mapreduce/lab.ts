@@ -4,6 +4,7 @@ import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
+import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -35,6 +36,7 @@ export default defineLab({
   explain,
   clauses,
   envelope,
+  steering,
   invariants,
   hunts,
   parts: [

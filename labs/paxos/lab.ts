@@ -8,6 +8,7 @@ import { ENVELOPE } from './checks/envelope.ts';
 import { learnerInvariant } from './checks/learners.ts';
 import { ledgerOf } from './checks/ledger.ts';
 import { anyValueIsAllowed, proposerInvariant } from './checks/proposers.ts';
+import { steering } from './checks/steering.ts';
 import { trafficInvariant } from './checks/tester.ts';
 import { wellFormed } from './checks/well-formed.ts';
 import { benchmark } from './feedback/benchmark.ts';
@@ -39,6 +40,7 @@ export default defineLab({
   statePicture,
   clauses: CLAUSES,
   envelope: ENVELOPE,
+  steering,
   hunts,
   messageFormatters,
   outputFormatters,

@@ -2,6 +2,7 @@
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
+import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
@@ -19,6 +20,7 @@ export default defineLab({
   hours: '0.25',
   clauses,
   envelope,
+  steering,
   invariants: () => [],
   benchmark,
   statePicture,

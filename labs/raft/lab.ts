@@ -7,6 +7,7 @@ import { conformance } from './checks/conformance.ts';
 import { ENVELOPE } from './checks/envelope.ts';
 import { invariants } from './checks/invariants/index.ts';
 import { membersOf } from './checks/members.ts';
+import { steering } from './checks/steering.ts';
 import { raft } from './checks/workload.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -42,6 +43,7 @@ export default defineLab({
   },
   clauses: CLAUSES,
   envelope: ENVELOPE,
+  steering,
   invariants,
   hunts,
   explain,

@@ -4,6 +4,7 @@ import { defineLab, type Scenario } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
+import { steering } from './checks/steering.ts';
 import type { ReplicatedKvContract } from './checks/types.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -66,6 +67,7 @@ export default defineLab({
   messageFormatters,
   clauses,
   envelope,
+  steering,
   invariants,
   hunts: huntsFor(parts.flatMap(({ scenarios }) => scenarios)),
   explain,

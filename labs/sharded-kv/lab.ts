@@ -5,6 +5,7 @@ import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { observedState } from './checks/observed-state.ts';
+import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -63,6 +64,7 @@ export default defineLab({
   prepare: (cluster) => void observedState(cluster),
   clauses,
   envelope,
+  steering,
   invariants,
   hunts,
   explain,

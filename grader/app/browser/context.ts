@@ -4,6 +4,7 @@ import { type ComponentType, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { Backend, Progress, RunChoice } from '../backend.ts';
 import type { Course, LabSummary } from '../course.ts';
+import type { SteeringOptions } from '../routes.ts';
 
 export interface AppOptions {
   readonly backend: Backend;
@@ -34,6 +35,9 @@ export interface SteeringProps {
   readonly run?: RunChoice | undefined;
   /** The number of events of that run's trace after which steering begins. */
   readonly event?: number | undefined;
+  readonly start?: SteeringOptions | undefined;
+  /** Changes whenever the student's code does. */
+  readonly revision: number;
 }
 
 export interface App extends AppOptions {

@@ -81,24 +81,27 @@ export interface SimulationRun {
 export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): readonly Step[] {
   if (scenario.plan === undefined) return [];
   const counts = nodeCountsOf(scenario, seed);
-  const ids = nodeIdsOf(counts, nodeIdsFor(lab, counts, seed));
+  const ids = nodeIdsOf(counts, nodeIdsFor(lab, scenario, seed));
   return scenario.plan(new SeededRandom(seed), ids, seed);
 }
 
 /** The node ids for a seed, in the order of the scenario. */
 export function nodeIdsFor(
   { randomize }: SimulatedLab,
-  counts: NodeCounts,
+  scenario: Scenario,
   seed: number,
+  counts: NodeCounts = nodeCountsOf(scenario, seed),
 ): NodeId[] {
-  return namesFor(counts, seed, randomize?.names);
+  // A person who steers an empty cluster names the nodes, so their ids stay n1, n2 …
+  const hasPlainIds = scenario.script !== undefined && scenario.script.from === undefined;
+  return namesFor(counts, seed, hasPlainIds ? [] : randomize?.names);
 }
 
 export function runScenario(options: RunOptions): SimulationRun {
   const { lab, scenario, seed, change = {} } = options;
   const plan = options.plan ?? planOf(lab, scenario, seed);
   const counts = change.nodes ?? nodeCountsOf(scenario, seed);
-  const names = nodeIdsFor(lab, counts, seed);
+  const names = nodeIdsFor(lab, scenario, seed, counts);
   const { limitMs, isToBlame } = options.timeLimit;
   const timer = new RunTimer(limitMs, options.interrupter);
   const cluster = new SimCluster({

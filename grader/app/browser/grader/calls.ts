@@ -4,13 +4,16 @@
  */
 import { replayIn } from '../../../grading/replay-run.ts';
 import { findScenario, type SimulatedLab } from '../../../lab/lab.ts';
+import type { SteeringScript } from '../../../lab/steering-script.ts';
 import { makeSheet } from '../../../questions/sheet.ts';
 import { describeShrinking } from '../../../report/terminal.ts';
 import type { ShrinkResult } from '../../../results/report.ts';
 import type { SimulationSession } from '../../../runners/simulation/session.ts';
 import { isShorter, shrink } from '../../../runners/simulation/shrink.ts';
+import { type StartRequest, startSteering } from '../../../steering/start.ts';
 import { runPageData } from '../../../viewer/run/convert.ts';
 import type { RunPageData } from '../../../viewer/run/data.ts';
+import { playForPage } from '../../steering.ts';
 import { withUsedLabs } from './labs.ts';
 
 interface Run {
@@ -43,6 +46,12 @@ export const CALLS = {
       ...(shrunk && { shrunk: describeShrinking(shrunk) }),
     });
   },
+
+  startSteering: (session: SimulationSession, request: StartRequest) =>
+    startSteering(session, request),
+
+  steer: async (session: SimulationSession, script: SteeringScript) =>
+    playForPage(session, script, await withUsedLabs(session.lab)),
 
   questions: (session: SimulationSession, _: undefined) => makeSheet(session, session.lab),
 };

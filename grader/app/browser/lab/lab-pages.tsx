@@ -37,7 +37,12 @@ export function LabPages({ lab, route }: LabPagesProps) {
         <RunPage key={JSON.stringify(route)} route={route} session={session} />
       )}
       {route?.page === 'steer' && (isStarted || !app.loadEditor) && (
-        <SteeringPage key={JSON.stringify(route)} lab={lab} run={route.run} event={route.event} />
+        <SteeringPage
+          key={JSON.stringify(route)}
+          {...route}
+          lab={lab}
+          revision={session.revision.value}
+        />
       )}
     </>
   );

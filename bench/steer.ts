@@ -1,0 +1,52 @@
+/**
+ * ▲ A step of `lab steer`, back or forward, answers within 100 ms for five nodes. This measures all
+ * that the page is sent: the run, its view, its diagram and its pictures, as JSON.
+ * Run: npm run bench -- steer
+ */
+import { playForPage } from '../grader/app/steering.ts';
+import { asSimulated } from '../grader/lab/lab.ts';
+import type { SteeringScript } from '../grader/lab/steering-script.ts';
+import { solutionFolder } from '../grader/os/paths.ts';
+import { openSession } from '../grader/runners/simulation/open.ts';
+import { startSteering } from '../grader/steering/start.ts';
+import { FIGURE_8 } from '../grader/testing/steering.ts';
+import raft from '../labs/raft/lab.ts';
+
+const BAR_MS = 100;
+
+const lab = asSimulated(raft);
+const session = await openSession(lab, solutionFolder('raft'));
+
+/** Goes forward through all steps and back again. CPU time does not depend on the load. */
+async function measure(name: string, script: SteeringScript): Promise<void> {
+  const forward = script.steps.map((_, i) => i + 1);
+  const timesMs: number[] = [];
+  let events = 0;
+  for (const length of [...forward, ...forward.toReversed()]) {
+    const before = process.cpuUsage();
+    const frame = await playForPage(session, { ...script, steps: script.steps.slice(0, length) }, [
+      lab,
+    ]);
+    JSON.stringify(frame);
+    const { user, system } = process.cpuUsage(before);
+    if (frame.view.outcome.kind !== 'open') throw new Error(JSON.stringify(frame.view.outcome));
+    timesMs.push((user + system) / 1000);
+    events = Math.max(events, frame.data.events.length);
+  }
+  timesMs.sort((a, b) => a - b);
+  const [median = 0, worst = 0] = [timesMs[timesMs.length >> 1], timesMs.at(-1)];
+  console.log(
+    `${name.padEnd(24)}${String(events).padStart(6)} events   median ${median.toFixed(0)} ms, worst ${worst.toFixed(0)} ms   (bar ${BAR_MS} ms)`,
+  );
+}
+
+const start = await startSteering(session, { part: 'C', nodes: '5' });
+if ('what' in start) throw new Error(start.what);
+await playForPage(session, start.script, [lab]);
+await measure('Figure 8', { ...start.script, steps: FIGURE_8 });
+for (const atMs of [2000, 10_000]) {
+  const steps = Array.from({ length: 8 }, () => ({ do: 'wait' }) as const);
+  const long = { ...start.script, steps: [{ do: 'run', ms: atMs } as const, ...steps] };
+  await measure(`after ${atMs / 1000} s of running`, long);
+}
+session.close();

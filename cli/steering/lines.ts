@@ -1,0 +1,102 @@
+/** Shows a steered run as lines of text, 80 columns wide. */
+import { detailLines, type Style } from '../../grader/report/terminal.ts';
+import { plural, seconds, wrap } from '../../grader/results/text.ts';
+import { describeStepIn } from '../../grader/steering/format.ts';
+import { branchOf, type SteeringHistory } from '../../grader/steering/history.ts';
+import type { MessageView, NodeView, SteeringView } from '../../grader/steering/view.ts';
+import { verbsOf } from './parse.ts';
+
+const COLUMNS = 80;
+const USAGE_COLUMNS = 28;
+
+const truncate = (line: string) =>
+  line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`;
+
+/** Wraps `text` beside a label. */
+const beside = (label: string, text: string) =>
+  wrap(text, COLUMNS - label.length).map(
+    (line, i) => (i === 0 ? label : '').padEnd(label.length) + line,
+  );
+
+/** The nodes and the waiting messages. A list that is cut says so. */
+export function stateLines(view: SteeringView, messagesMax = Number.POSITIVE_INFINITY): string[] {
+  const { nodes, messages, nowMs } = view;
+  const omitted = messages.length - messagesMax;
+  return [
+    `At ${seconds(nowMs)}:`,
+    ...nodes.flatMap(nodeLines),
+    messages.length === 0
+      ? 'No message is waiting.'
+      : `Waiting: ${plural(messages.length, 'message')}`,
+    ...(omitted > 0 ? [`     … ${omitted} older; "show" lists all`] : []),
+    ...messages.map(messageLine).slice(-messagesMax),
+  ];
+}
+
+function nodeLines({ id, status, state, nextTimerMs, cutFrom }: NodeView): string[] {
+  const facts = [
+    ...(status === 'up' ? [] : [status]),
+    ...state.map(([field, value]) => `${field}=${value}`),
+    ...(cutFrom.length > 0 ? [`(cut off from ${cutFrom.join(',')})`] : []),
+    ...(nextTimerMs === undefined ? [] : [`(timer in ${Math.ceil(nextTimerMs)} ms)`]),
+  ];
+  return beside(`  ${id.padEnd(3)} `, facts.join(' ') || 'up');
+}
+
+function messageLine({ address, name, summary, isCopy, obstacle }: MessageView, i: number): string {
+  const remarks = [...(isCopy ? ['copy'] : []), ...(obstacle ? [obstacle] : [])];
+  const remark = remarks.length > 0 ? `(${remarks.join('; ')}) ` : '';
+  return truncate(
+    `${String(i + 1).padStart(4)}  ${address.from} → ${address.to} ${name} ${remark}${summary}`,
+  );
+}
+
+/** The last step that is done, and what it has caused. */
+export function stepLines(view: SteeringView): string[] {
+  const { script, stepsBegun, effects } = view;
+  const step = script.steps[stepsBegun - 1];
+  if (step === undefined) return ['No step is done.'];
+  return [
+    ...beside(`${stepsBegun}. `, describeStepIn(view, step)),
+    ...effects.map((effect) => truncate(`     ${effect}`)),
+  ];
+}
+
+/** The verdict, once the run has one. */
+export function outcomeLines({ outcome, nowMs }: SteeringView, style: Style): string[] {
+  if (outcome.kind === 'open') return [];
+  if (outcome.kind === 'passed') return ['passed: all faults are over, and no rule is broken'];
+  if (outcome.kind !== 'failed') return ['undecided', ...detailLines('Why', outcome.reason, style)];
+  const { rule, evidence, lookAt, picture = [] } = outcome.finding;
+  return [
+    style.colours.red(`failed at ${seconds(nowMs)}`),
+    ...detailLines('Broken rule', rule, style),
+    ...detailLines('Evidence', evidence, style),
+    ...picture.map((line) => `  ${line}`),
+    ...detailLines('Look at', lookAt, style),
+  ];
+}
+
+export function historyLines(view: SteeringView, history: SteeringHistory): string[] {
+  const lines = branchOf(history).map((step, i) => {
+    const mark = i < history.position ? '' : ' (taken back)';
+    return truncate(`${String(i + 1).padStart(4)}. ${describeStepIn(view, step)}${mark}`);
+  });
+  return lines.length > 0 ? lines : ['No step is done.'];
+}
+
+export function branchLines(view: SteeringView, { branches, branch }: SteeringHistory): string[] {
+  return branches.map((steps, i) => {
+    const last = steps.at(-1);
+    const end = last ? `, the last: ${describeStepIn(view, last)}` : '';
+    return truncate(`${i === branch ? '>' : ' '} ${i + 1}  ${plural(steps.length, 'step')}${end}`);
+  });
+}
+
+export function helpLines(view: SteeringView): string[] {
+  return verbsOf(view).flatMap(({ name, usage, help }) => {
+    const head = `  ${name} ${usage}`;
+    const isLong = head.length >= USAGE_COLUMNS;
+    return [...(isLong ? [head] : []), ...beside((isLong ? '' : head).padEnd(USAGE_COLUMNS), help)];
+  });
+}

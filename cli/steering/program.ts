@@ -1,0 +1,85 @@
+/**
+ * The program that is steered. Its session stays open, because a warm one answers a step in
+ * milliseconds. It is opened again when the student has saved a file.
+ */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { asSimulated, type SimulatedLab } from '../../grader/lab/lab.ts';
+import { withUsedLabs } from '../../grader/lab/load.ts';
+import { openSession } from '../../grader/runners/simulation/open.ts';
+import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
+import { whyNotSteerable } from '../../grader/steering/start.ts';
+import { isIgnored, isSource } from '../../grader/submission/collect.ts';
+import { chooseProgram, type RunChoice } from '../runs/choose-run.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { addOwnScenarios } from '../workspace/own-scenarios.ts';
+import { findLab, requireSimulation } from '../workspace/select.ts';
+import { workFolder } from '../workspace/workspace.ts';
+
+export interface ProgramChoice extends Pick<RunChoice, 'solution' | 'mutant'> {
+  readonly lab: string;
+}
+
+export interface OpenProgram {
+  readonly session: SimulationSession;
+  /** The lab and those that it uses. */
+  readonly labs: readonly SimulatedLab[];
+}
+
+/** @throws {UsageError} for a lab that does not exist or cannot be steered */
+export async function steerableLab(slug: string): Promise<SimulatedLab> {
+  const what = `${slug} runs on real servers, which cannot be made to stand still`;
+  const onServers = () => new UsageError({ what, todo: `break them by hand: lab up ${slug}` });
+  const lab = requireSimulation(await findLab(slug).load(), onServers);
+  const problem = whyNotSteerable(lab);
+  if (problem !== undefined) throw new UsageError(problem);
+  return lab;
+}
+
+/** Keeps the program that was used last open. */
+export class ProgramCache {
+  readonly #root: string;
+  #current: { readonly key: string; readonly program: OpenProgram } | undefined;
+  /** A session makes one run at a time, and must not be closed during one. */
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  /** @throws {UsageError | SubmissionProblems} if the program does not exist or does not build */
+  use<T>(choice: ProgramChoice, run: (program: OpenProgram) => Promise<T>): Promise<T> {
+    const result = this.#queue.then(async () => run(await this.#open(choice)));
+    this.#queue = result.catch(() => {});
+    return result;
+  }
+
+  close(): void {
+    this.#current?.program.session.close();
+    this.#current = undefined;
+  }
+
+  async #open(choice: ProgramChoice): Promise<OpenProgram> {
+    const courseLab = await steerableLab(choice.lab);
+    const labs = await withUsedLabs(courseLab);
+    const versions = labs.flatMap(({ slug }) => versionsIn(workFolder(this.#root, slug)));
+    const key = JSON.stringify([choice.lab, choice.solution, choice.mutant, versions]);
+    if (this.#current?.key === key) return this.#current.program;
+    this.close();
+    const { submission, ...options } = await chooseProgram(this.#root, courseLab, choice);
+    const { lab } = await addOwnScenarios(this.#root, courseLab);
+    const session = await openSession(asSimulated(lab), submission, options);
+    this.#current = { key, program: { session, labs } };
+    return this.#current.program;
+  }
+}
+
+/** The name, size and time of each source file below a folder, which need not exist. */
+function versionsIn(path: string): string[] {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (!stats?.isDirectory())
+    return stats && isSource(path) ? [`${path} ${stats.size} ${stats.mtimeMs}`] : [];
+  return readdirSync(path, { withFileTypes: true })
+    .filter((entry) => !isIgnored(entry.name) && (isSource(entry.name) || entry.isDirectory()))
+    .flatMap(({ name }) => versionsIn(join(path, name)));
+}

@@ -1,0 +1,155 @@
+/**
+ * `lab steer --terminal`: reads one choice from each line. A person is shown the state after each
+ * step, and can try again after a mistake. From a pipe, the first line that cannot be done ends the
+ * command, because the lines after it would no longer mean what they were written for.
+ */
+import { createInterface } from 'node:readline';
+import { LabLoadError } from '../../grader/lab/load-error.ts';
+import type { SteeringScript } from '../../grader/lab/steering-script.ts';
+import { problemLines } from '../../grader/report/terminal.ts';
+import { wrap } from '../../grader/results/text.ts';
+import { doneStepsOf, historyOf, moveTo, switchTo } from '../../grader/steering/history.ts';
+import {
+  goTo,
+  type Player,
+  type SteeringState,
+  takeStep,
+} from '../../grader/steering/navigation.ts';
+import type { SteeringView } from '../../grader/steering/view.ts';
+import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { UsageError } from '../terminal/errors.ts';
+import type { Ui } from '../terminal/ui.ts';
+import {
+  branchLines,
+  helpLines,
+  historyLines,
+  outcomeLines,
+  stateLines,
+  stepLines,
+} from './lines.ts';
+import { type Input, parseLine } from './parse.ts';
+import type { SavedScenario } from './save.ts';
+
+/** After a step, a person sees only the newest messages, so that the nodes stay on the screen. */
+const MESSAGES_SHOWN = 8;
+
+interface Frame {
+  readonly view: SteeringView;
+}
+
+export interface PromptOptions {
+  readonly lab: string;
+  readonly script: SteeringScript;
+  readonly play: Player<Frame>;
+  readonly save: (scenario: SteeringScript & { readonly title: string }) => Promise<SavedScenario>;
+  readonly input: NodeJS.ReadableStream;
+}
+
+/** Returns the exit code for the run as it was left. */
+export async function steerAtPrompt(ui: Ui, options: PromptOptions): Promise<number> {
+  const { play, script, input } = options;
+  const prompt = new Prompt(ui, options, await goTo(play, script, historyOf(script.steps)));
+  if (ui.interactive || script.steps.length > 0) prompt.showMove();
+  if (ui.interactive) ui.out('', 'Type a choice, or "help".');
+  const lines = createInterface({ input, output: ui.interactive ? process.stdout : undefined });
+  lines.prompt();
+  let lineNumber = 0;
+  for await (const line of lines) {
+    lineNumber++;
+    try {
+      if (!(await prompt.obey(line))) break;
+    } catch (error) {
+      if (ui.interactive) showError(ui, error);
+      else if (error instanceof UsageError)
+        throw new UsageError(`line ${lineNumber}: ${error.message}`);
+      else throw error;
+    }
+    lines.prompt();
+  }
+  lines.close();
+  return prompt.end();
+}
+
+function showError(ui: Ui, error: unknown): void {
+  if (error instanceof SubmissionProblems) ui.out(...problemLines(error.problems, ui.style));
+  else if (error instanceof UsageError || error instanceof LabLoadError) ui.out(error.message);
+  else throw error;
+}
+
+class Prompt {
+  readonly #ui: Ui;
+  readonly #options: PromptOptions;
+  #state: SteeringState<Frame>;
+
+  constructor(ui: Ui, options: PromptOptions, state: SteeringState<Frame>) {
+    this.#ui = ui;
+    this.#options = options;
+    this.#state = state;
+  }
+
+  get #view(): SteeringView {
+    return this.#state.frame.view;
+  }
+
+  /** Returns whether to read another line. @throws {UsageError} for a line that makes no sense */
+  async obey(line: string): Promise<boolean> {
+    const input = parseLine(line, this.#view);
+    if (input === undefined) return true;
+    if (input.kind === 'quit') return false;
+    const moved = await this.#moveBy(input);
+    if (moved === undefined) {
+      this.#ui.out(...(await this.#answer(input)));
+      return true;
+    }
+    const isUnchanged = moved.frame === this.#state.frame;
+    this.#state = moved;
+    if (isUnchanged) this.#showRefusal();
+    else this.showMove();
+    return this.#ui.interactive || moved.refusal === undefined;
+  }
+
+  /** Returns undefined for an input that stays where it is. */
+  async #moveBy(input: Input): Promise<SteeringState<Frame> | undefined> {
+    const { play, script } = this.#options;
+    const { history } = this.#state;
+    if (input.kind === 'step') return takeStep(play, this.#state, input.step);
+    if (input.kind === 'move')
+      return goTo(play, script, moveTo(history, history.position + input.by));
+    if (input.kind !== 'branch' || input.number === undefined) return undefined;
+    if (input.number > history.branches.length)
+      throw new UsageError({ what: `there is no branch ${input.number}`, todo: 'branch' });
+    return goTo(play, script, switchTo(history, input.number - 1));
+  }
+
+  async #answer(input: Input): Promise<string[]> {
+    const { history } = this.#state;
+    if (input.kind === 'help') return helpLines(this.#view);
+    if (input.kind === 'steps') return historyLines(this.#view, history);
+    if (input.kind === 'branch') return branchLines(this.#view, history);
+    if (input.kind !== 'save') return stateLines(this.#view);
+    const { lab, script, save } = this.#options;
+    const { id, file } = await save({ title: input.title, ...script, steps: doneStepsOf(history) });
+    return [`Saved as ${id} in ${file}. Run it: ${this.#ui.command} test ${lab} ${id}`];
+  }
+
+  showMove(): void {
+    const ui = this.#ui;
+    const view = this.#view;
+    const showsState = ui.interactive && view.outcome.kind === 'open';
+    ui.out(...stepLines(view), ...(showsState ? stateLines(view, MESSAGES_SHOWN) : []));
+    ui.out(...outcomeLines(view, ui.style));
+    this.#showRefusal();
+  }
+
+  #showRefusal(): void {
+    const { refusal } = this.#state;
+    if (refusal !== undefined) this.#ui.out(...wrap(refusal, 80));
+  }
+
+  end(): number {
+    const { kind } = this.#view.outcome;
+    if (kind === 'failed') return 1;
+    const isCutShort = !this.#ui.interactive && this.#state.refusal !== undefined;
+    return isCutShort || kind === 'undecided' ? 3 : 0;
+  }
+}

@@ -1,0 +1,44 @@
+/** Adds a steered run to `work/<lab>/my.scenarios.ts`. The file is never left broken. */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
+import { OWN_SCENARIOS_FILE, type SteeredScenario } from '../../grader/lab/own-scenario.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
+import { appendScenario, describeUnappendable } from '../../grader/steering/source.ts';
+import { detectUnicode } from '../../grader/text/encoding.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { addOwnScenarios } from '../workspace/own-scenarios.ts';
+import { displayPath, startedFolder } from '../workspace/workspace.ts';
+
+export interface SavedScenario {
+  readonly id: string;
+  /** The path to show. */
+  readonly file: string;
+}
+
+/** @throws {UsageError | LabLoadError} if the file cannot take another scenario */
+export async function saveScenario(
+  root: string,
+  lab: Lab,
+  scenario: SteeredScenario,
+): Promise<SavedScenario> {
+  const path = join(startedFolder(root, lab), OWN_SCENARIOS_FILE);
+  const file = displayPath(path);
+  const before = existsSync(path) ? readFileSync(path) : undefined;
+  if (before !== undefined && detectUnicode(before) !== 'utf-8')
+    throw new UsageError({
+      what: `${file} is not in UTF-8`,
+      todo: 'save it as UTF-8, and try again',
+    });
+  const source = appendScenario(before?.toString('utf8'), scenario);
+  if (source === undefined) throw new UsageError(describeUnappendable(file, scenario));
+  writeAtomically(path, source);
+  try {
+    const extended = await addOwnScenarios(root, lab);
+    return { id: scenariosOf(extended.lab).at(-1)?.id ?? '', file };
+  } catch (error) {
+    if (before === undefined) rmSync(path);
+    else writeAtomically(path, before);
+    throw error;
+  }
+}

@@ -1,0 +1,176 @@
+/** The choices that concern several nodes: goals, cuts, operations with inputs, and time for all. */
+import { useState } from 'preact/hooks';
+import type { SteeringStep } from '../../../lab/steering-script.ts';
+import { formatInput } from '../../../steering/format.ts';
+import type { OperationView, SteeringView } from '../../../steering/view.ts';
+import { type OfferProps, StepButton } from './step-button.tsx';
+
+export function Choices(props: OfferProps) {
+  const { view } = props;
+  const operations = view.operations.filter(
+    ({ nodes, inputs }) => nodes === undefined || Object.keys(inputs).length > 0,
+  );
+  const steps: SteeringStep[] = [
+    { do: 'exchange' },
+    { do: 'wait' },
+    { do: 'wait', ms: 1000 },
+    { do: 'run', ms: 1000 },
+    ...view.goals.flatMap(({ name, nodes }) => (nodes ? [] : { do: 'reach' as const, goal: name })),
+    ...(view.nodes.some(({ cutFrom }) => cutFrom.length > 0) ? [{ do: 'heal' as const }] : []),
+    { do: 'finish' },
+  ];
+  return (
+    <section class="steer-choices" aria-labelledby="steer-choices" tabIndex={-1}>
+      <h2 id="steer-choices">The cluster</h2>
+      {operations.map((operation) => (
+        <OperationForm {...props} key={operation.name} operation={operation} />
+      ))}
+      {view.nodes.length > 1 && <GoalForm {...props} />}
+      <div class="steer-actions">
+        {steps.map((step) => (
+          <StepButton {...props} key={JSON.stringify(step)} step={step} />
+        ))}
+      </div>
+      <p class="muted">While time passes, messages wait. While the cluster runs, they arrive.</p>
+    </section>
+  );
+}
+
+interface SelectProps {
+  readonly label: string;
+  readonly options: readonly string[];
+  readonly index: number;
+  readonly onChange: (index: number) => void;
+}
+
+function Select({ label, options, index, onChange }: SelectProps) {
+  return (
+    <select
+      aria-label={label}
+      value={index}
+      onChange={({ currentTarget }) => onChange(currentTarget.selectedIndex)}
+    >
+      {options.map((text, i) => (
+        <option key={text} value={i}>
+          {text}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+const submitting = (submit: () => void) => (event: Event) => {
+  event.preventDefault();
+  submit();
+};
+
+function OperationForm({ operation, onStep }: OfferProps & { readonly operation: OperationView }) {
+  const { name, nodes, inputs } = operation;
+  const [node, setNode] = useState(0);
+  const [indices, setIndices] = useState<Readonly<Record<string, number>>>({});
+  const input = Object.fromEntries(
+    Object.entries(inputs).map(([key, values]) => [key, values[indices[key] ?? 0]]),
+  );
+  const begin = () => onStep({ do: 'begin', operation: name, node: nodes?.[node], input });
+  return (
+    <form aria-label={name} onSubmit={submitting(begin)}>
+      <button type="submit" class="button primary">
+        Begin {name}
+      </button>
+      {nodes && (
+        <span>
+          on{' '}
+          <Select label={`The node of ${name}`} options={nodes} index={node} onChange={setNode} />
+        </span>
+      )}
+      {Object.entries(inputs).map(([key, values]) => (
+        <span key={key}>
+          <span class="muted">{key}</span>{' '}
+          <Select
+            label={`${key} of ${name}`}
+            options={values.map(formatInput)}
+            index={indices[key] ?? 0}
+            onChange={(index) => setIndices({ ...indices, [key]: index })}
+          />
+        </span>
+      ))}
+    </form>
+  );
+}
+
+/** What can stand between a node and its partners in the sentence of {@link GoalForm}. */
+interface Relation {
+  readonly text: string;
+  readonly partners: readonly string[];
+  readonly stepWith: (partners: readonly string[]) => SteeringStep;
+}
+
+function relationsOf({ goals, nodes }: SteeringView, node: string): Relation[] {
+  const all = nodes.map(({ id }) => id);
+  const mayBeCut = nodes.some(({ id, actions }) => id === node && actions.includes('cut'));
+  const cut: Relation = {
+    text: 'is cut off from',
+    partners: all,
+    stepWith: (from) => ({ do: 'cut', node, from }),
+  };
+  return [
+    ...goals
+      .filter((goal) => goal.nodes?.includes(node))
+      .map(
+        ({ name, text, partners }): Relation => ({
+          text,
+          partners,
+          stepWith: (chosen) => ({ do: 'reach', goal: name, node, with: chosen }),
+        }),
+      ),
+    {
+      text: 'exchanges all waiting messages with',
+      partners: all,
+      stepWith: (chosen) => ({ do: 'exchange', among: [node, ...chosen] }),
+    },
+    ...(mayBeCut ? [cut] : []),
+  ];
+}
+
+/** A sentence to complete: `n1` `is elected by` `n2, n3`. */
+function GoalForm({ view, onStep }: OfferProps) {
+  const ids = view.nodes.map(({ id }) => id);
+  const [index, setIndex] = useState(0);
+  const [text, setText] = useState<string>();
+  const [checked, setChecked] = useState<readonly string[]>([]);
+  const node = ids[index] ?? '';
+  const relations = relationsOf(view, node);
+  const relation = relations.find((each) => each.text === text) ?? relations[0];
+  if (relation === undefined) return null;
+  const candidates = relation.partners.filter((id) => id !== node);
+  const partners = candidates.filter((id) => checked.includes(id));
+  const toggle = (id: string) =>
+    setChecked(partners.includes(id) ? partners.filter((each) => each !== id) : [...partners, id]);
+  return (
+    <form aria-label="Goal" onSubmit={submitting(() => onStep(relation.stepWith(partners)))}>
+      <Select label="The node" options={ids} index={index} onChange={setIndex} />
+      <Select
+        label="Its goal"
+        options={relations.map((each) => each.text)}
+        index={relations.indexOf(relation)}
+        onChange={(i) => setText(relations[i]?.text)}
+      />
+      <fieldset aria-label="Its partners">
+        {candidates.map((id, i) => (
+          <label key={id}>
+            <input
+              type="checkbox"
+              checked={partners.includes(id)}
+              required={i === 0 && partners.length === 0}
+              onChange={() => toggle(id)}
+            />
+            {id}
+          </label>
+        ))}
+      </fieldset>
+      <button type="submit" class="button primary">
+        Do it
+      </button>
+    </form>
+  );
+}

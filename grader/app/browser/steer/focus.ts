@@ -1,0 +1,26 @@
+/** A step often removes the button that was pressed. The keyboard must not lose its place then. */
+import type { RefObject } from 'preact';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+
+/**
+ * When `state` has changed and the focus is lost, moves it to the section that had it, or else to
+ * the first one. Sections that can take it have `tabindex="-1"`.
+ */
+export function useFocusRescue(root: RefObject<HTMLElement | null>, state: unknown): void {
+  const section = useRef<HTMLElement | null>(null);
+  useEffect(() => {
+    const remember = ({ target }: Event) => {
+      if (target instanceof Element) section.current = target.closest('section');
+    };
+    const element = root.current;
+    element?.addEventListener('focusin', remember);
+    return () => element?.removeEventListener('focusin', remember);
+  }, []);
+  useLayoutEffect(() => {
+    if (section.current === null || document.activeElement !== document.body) return;
+    const target = section.current.isConnected
+      ? section.current
+      : root.current?.querySelector('section');
+    target?.focus({ preventScroll: true });
+  }, [state]);
+}

@@ -1,0 +1,63 @@
+/** The waiting messages, oldest first, each with what can be done to it. */
+import { useState } from 'preact/hooks';
+import { type OfferProps, StepButton } from './step-button.tsx';
+
+/** More rows would make a step slow, and nobody reads them. */
+const ROWS_MAX = 60;
+
+export function MessageList(props: OfferProps) {
+  const { messages, nodes } = props.view;
+  const [node, setNode] = useState('');
+  const matching = messages.filter(({ address }) => ['', address.from, address.to].includes(node));
+  const omitted = matching.length - ROWS_MAX;
+  return (
+    <section aria-labelledby="steer-messages" tabIndex={-1}>
+      <div class="steer-heading">
+        <h2 id="steer-messages">
+          Waiting messages <span class="muted">{messages.length}</span>
+        </h2>
+        <select
+          aria-label="Whose messages"
+          value={node}
+          onChange={({ currentTarget }) => setNode(currentTarget.value)}
+        >
+          <option value="">of all nodes</option>
+          {nodes.map(({ id }) => (
+            <option key={id} value={id}>
+              from or to {id}
+            </option>
+          ))}
+        </select>
+      </div>
+      {matching.length === 0 && <p class="muted">None. Let time pass, or begin an operation.</p>}
+      {omitted > 0 && <p class="muted">{omitted} older ones are not shown.</p>}
+      <ul class="steer-rows">
+        {/* Rows are keyed by position, so that the focus passes to the next message. */}
+        {matching
+          .slice(-ROWS_MAX)
+          .map(({ address, name, summary, isCopy, actions, obstacle }, i) => (
+            <li key={i}>
+              <strong class="steer-route">
+                {address.from} → {address.to}
+              </strong>
+              <span class="steer-state">
+                {name} <code class="muted">{summary}</code>
+                {isCopy && <span class="steer-tag">copy</span>}
+                {obstacle && <span class="steer-tag">{obstacle}</span>}
+              </span>
+              <span class="steer-actions">
+                {actions.map((action) => (
+                  <StepButton
+                    {...props}
+                    key={action}
+                    label={action}
+                    step={{ do: action, ...address }}
+                  />
+                ))}
+              </span>
+            </li>
+          ))}
+      </ul>
+    </section>
+  );
+}

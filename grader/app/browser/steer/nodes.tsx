@@ -1,0 +1,84 @@
+/** Each node with its state, and with what can be done to it. */
+import type { NodeView } from '../../../steering/view.ts';
+import { type OfferProps, StepButton } from './step-button.tsx';
+
+export function NodeList(props: OfferProps) {
+  return (
+    <section aria-labelledby="steer-nodes" tabIndex={-1}>
+      <h2 id="steer-nodes">Nodes</h2>
+      <ul class="steer-rows">
+        {props.view.nodes.map((node) => (
+          <li key={node.id} data-status={node.status}>
+            <strong class="steer-id">{node.id}</strong>
+            <NodeState node={node} />
+            {props.view.outcome.kind === 'open' && <NodeActions {...props} node={node} />}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function NodeState({ node: { status, state, cutFrom, nextTimerMs } }: { readonly node: NodeView }) {
+  return (
+    <span class="steer-state">
+      {(status !== 'up' || state.length === 0) && <span class="steer-tag">{status}</span>}
+      {state.map(([field, value]) =>
+        field === 'role' ? (
+          <span key={field} class="steer-tag" data-role={value}>
+            {value}
+          </span>
+        ) : (
+          <span key={field}>
+            <span class="muted">{field}</span> {value}
+          </span>
+        ),
+      )}
+      {cutFrom.length > 0 && <span class="steer-tag">cut off from {cutFrom.join(', ')}</span>}
+      {nextTimerMs !== undefined && <span class="muted">timer in {Math.ceil(nextTimerMs)} ms</span>}
+    </span>
+  );
+}
+
+/** Operations with inputs, and cuts, need a form, so `Choices` offers them. */
+function NodeActions({
+  node: { id, status, actions },
+  ...props
+}: OfferProps & { readonly node: NodeView }) {
+  const operations = props.view.operations.filter(
+    ({ nodes, inputs }) =>
+      status === 'up' && nodes?.includes(id) && Object.keys(inputs).length === 0,
+  );
+  return (
+    <span class="steer-actions">
+      {operations.map(({ name }) => (
+        <StepButton
+          {...props}
+          key={name}
+          label={name}
+          step={{ do: 'begin', operation: name, node: id }}
+        />
+      ))}
+      {actions
+        .filter((action) => action !== 'cut')
+        .map((action) => (
+          <StepButton
+            {...props}
+            key={SLOTS[action]}
+            label={action === 'timer' ? 'time passes' : action}
+            step={{ do: action, node: id }}
+          />
+        ))}
+    </span>
+  );
+}
+
+/** An action and its opposite share a button, which thus keeps the focus. */
+const SLOTS = {
+  timer: 'slot of time',
+  crash: 'slot of power',
+  restart: 'slot of power',
+  pause: 'slot of pause',
+  resume: 'slot of pause',
+  wipe: 'slot of disk',
+};

@@ -1,0 +1,91 @@
+/** The page of `lab steer`: the steps so far, the choices, and the run as a picture and a diagram. */
+import './steering.css';
+import type { ComponentType } from 'preact';
+import { useRef } from 'preact/hooks';
+import type { SteeringStart } from '../../../steering/start.ts';
+import type { SteeredProgram, SteeringBackend } from '../../steering.ts';
+import type { SteeringProps } from '../context.ts';
+import { BuildProblems } from '../lab/problems.tsx';
+import { ErrorNotice, Loaded, useLoading } from '../loading.tsx';
+import { Choices } from './choices.tsx';
+import { useFocusRescue } from './focus.ts';
+import { MessageList } from './messages.tsx';
+import { NodeList } from './nodes.tsx';
+import { Result } from './result.tsx';
+import { RunPane } from './run-pane.tsx';
+import { SetupBar } from './setup-bar.tsx';
+import { StepList } from './steps.tsx';
+import { useSteering } from './use-steering.ts';
+
+export function steeringPageFor(backend: SteeringBackend): ComponentType<SteeringProps> {
+  return (props) => {
+    const { lab, run, event, start: { solution, mutant, ...options } = {} } = props;
+    const program = { lab: lab.slug, solution, mutant };
+    // `event` counts the events up to the selected one, which is the one to choose anew.
+    const index = event === undefined ? undefined : Math.max(0, event - 1);
+    const loading = useLoading(() => backend.start(program, { ...options, run, event: index }), []);
+    return (
+      <Loaded from={loading} waiting="Booting the nodes…">
+        {(start) =>
+          start.kind === 'built' ? (
+            <Session {...props} {...{ backend, program }} opening={start.value} />
+          ) : (
+            <div class="placeholder">
+              <BuildProblems problems={start.problems} />
+              <button type="button" class="button" onClick={() => location.reload()}>
+                Try again
+              </button>
+            </div>
+          )
+        }
+      </Loaded>
+    );
+  };
+}
+
+interface SessionProps extends SteeringProps {
+  readonly backend: SteeringBackend;
+  readonly program: SteeredProgram;
+  readonly opening: SteeringStart;
+}
+
+function Session({ backend, program, opening, revision, ...route }: SessionProps) {
+  const { script } = opening;
+  const steering = useSteering({ backend, program, script, revision });
+  const { state, problems, error, take } = steering;
+  const root = useRef<HTMLDivElement>(null);
+  useFocusRescue(root, state);
+  const view = state?.frame.view;
+  const trouble = (
+    <>
+      {problems && <BuildProblems problems={problems} />}
+      <ErrorNotice message={error} />
+    </>
+  );
+  return (
+    <div class="steer" ref={root} aria-busy={steering.isBusy}>
+      <SetupBar {...route} opening={opening} />
+      {state && view ? (
+        <>
+          <StepList
+            state={state}
+            onMove={steering.move}
+            onSave={(title, steps) => backend.save(program.lab, { title, ...script, steps })}
+          />
+          <div class="steer-main">
+            {trouble}
+            <Result view={view} refusal={state.refusal} />
+            <div class="steer-controls">
+              <NodeList view={view} onStep={take} />
+              {view.outcome.kind === 'open' && <Choices view={view} onStep={take} />}
+              {view.outcome.kind === 'open' && <MessageList view={view} onStep={take} />}
+            </div>
+          </div>
+          <RunPane data={state.frame.data} />
+        </>
+      ) : (
+        <div class="placeholder">{trouble}</div>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,32 @@
+/** The button for one step. Its name is the whole step, as many buttons have the same short label. */
+import type { SteeringStep } from '../../../lab/steering-script.ts';
+import { describeStepIn } from '../../../steering/format.ts';
+import type { SteeringView } from '../../../steering/view.ts';
+
+/** The properties of every component that offers steps. */
+export interface OfferProps {
+  readonly view: SteeringView;
+  readonly onStep: (step: SteeringStep) => void;
+}
+
+interface StepButtonProps extends OfferProps {
+  readonly step: SteeringStep;
+  /** A word of the step's description. @default all of it */
+  readonly label?: string;
+}
+
+const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+
+export function StepButton({ view, onStep, step, label }: StepButtonProps) {
+  const description = describeStepIn(view, step);
+  return (
+    <button
+      type="button"
+      class="button"
+      aria-label={label && description}
+      onClick={() => onStep(step)}
+    >
+      {capitalize(label ?? description)}
+    </button>
+  );
+}

@@ -1,0 +1,134 @@
+/** The steps of the current branch, the way back and forward, and the form that saves them. */
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { SteeringStep } from '../../../lab/steering-script.ts';
+import { plural } from '../../../results/text.ts';
+import { describeStepIn } from '../../../steering/format.ts';
+import {
+  branchOf,
+  doneStepsOf,
+  moveTo,
+  type SteeringHistory,
+  switchTo,
+} from '../../../steering/history.ts';
+import { ErrorNotice, useAction } from '../loading.tsx';
+import type { PageState } from './use-steering.ts';
+
+type Save = (
+  title: string,
+  steps: readonly SteeringStep[],
+) => Promise<{ id: string; file: string }>;
+
+interface StepListProps {
+  readonly state: PageState;
+  readonly onMove: (history: SteeringHistory) => void;
+  readonly onSave: Save;
+}
+
+export function StepList({ state: { history, frame }, onMove, onSave }: StepListProps) {
+  const { position, branches, branch } = history;
+  const texts = [
+    'the beginning',
+    ...branchOf(history).map((step) => describeStepIn(frame.view, step)),
+  ];
+  const list = useRef<HTMLOListElement>(null);
+  useEffect(() => {
+    const current = list.current?.children[position];
+    if (list.current && current instanceof HTMLElement)
+      list.current.scrollTop = current.offsetTop - list.current.clientHeight / 2;
+  }, [position, branch]);
+  const moveButton = (label: string, to: number) => (
+    <button
+      type="button"
+      class="button"
+      aria-disabled={texts[to] === undefined}
+      onClick={() => texts[to] !== undefined && onMove(moveTo(history, to))}
+    >
+      {label}
+    </button>
+  );
+  return (
+    <section class="steer-steps" aria-labelledby="steer-steps" tabIndex={-1}>
+      <div class="steer-heading">
+        <h2 id="steer-steps">Steps</h2>
+        {moveButton('Back', position - 1)}
+        {moveButton('Forward', position + 1)}
+      </div>
+      {branches.length > 1 && (
+        <select
+          aria-label="Branch"
+          value={branch}
+          onChange={({ currentTarget }) => onMove(switchTo(history, Number(currentTarget.value)))}
+        >
+          {branches.map((steps, i) => (
+            <option key={i} value={i}>
+              Branch {i + 1}: {plural(steps.length, 'step')}
+            </option>
+          ))}
+        </select>
+      )}
+      <ol ref={list}>
+        {texts.map((text, i) => (
+          <li key={i} class={i > position ? 'muted' : undefined}>
+            {/* Back and Forward serve the keyboard, which would otherwise have to pass every step. */}
+            <button
+              type="button"
+              tabIndex={i === position ? 0 : -1}
+              aria-current={i === position && 'step'}
+              onClick={() => onMove(moveTo(history, i))}
+            >
+              <span class="muted">{i || ''}</span> {text}
+            </button>
+          </li>
+        ))}
+      </ol>
+      {position > 0 && <SaveForm steps={doneStepsOf(history)} onSave={onSave} />}
+    </section>
+  );
+}
+
+function SaveForm({
+  steps,
+  onSave,
+}: {
+  readonly steps: readonly SteeringStep[];
+  readonly onSave: Save;
+}) {
+  const [title, setTitle] = useState('');
+  const [saved, setSaved] = useState<string>();
+  const [perform, error] = useAction();
+  const namesMessages = steps.some((step) => 'message' in step);
+  const submit = (event: Event) => {
+    event.preventDefault();
+    setSaved(undefined);
+    perform(async () => {
+      const { id, file } = await onSave(title.trim(), steps);
+      setTitle('');
+      setSaved(`Saved as ${id} in ${file}. It is now tested with the lab.`);
+    });
+  };
+  return (
+    <form class="steer-save" onSubmit={submit}>
+      <label for="steer-title">Keep as a scenario of your own</label>
+      <div>
+        <input
+          id="steer-title"
+          placeholder="Its title"
+          required
+          pattern=".*\S.*"
+          value={title}
+          onInput={({ currentTarget }) => setTitle(currentTarget.value)}
+        />
+        <button type="submit" class="button">
+          Save
+        </button>
+      </div>
+      {namesMessages && (
+        <p class="muted">
+          Steps that name a single message may not outlive a change of your protocol.
+        </p>
+      )}
+      <div role="status">{saved && <p class="notice success">{saved}</p>}</div>
+      <ErrorNotice message={error} />
+    </form>
+  );
+}

@@ -1,0 +1,89 @@
+/** The state of the page's steering session. Its history outlives a reload of the tab. */
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { SteeringScript, SteeringStep } from '../../../lab/steering-script.ts';
+import type { BuildProblem } from '../../../results/report.ts';
+import { historyOf, type SteeringHistory } from '../../../steering/history.ts';
+import { goTo, type SteeringState, takeStep } from '../../../steering/navigation.ts';
+import type { SteeredProgram, SteeringBackend, SteeringFrame } from '../../steering.ts';
+import { messageOf } from '../loading.tsx';
+
+export type PageState = SteeringState<SteeringFrame>;
+
+interface SteeringOptions {
+  readonly backend: SteeringBackend;
+  readonly program: SteeredProgram;
+  readonly script: SteeringScript;
+  /** Changes when the code has been edited. The steps are then played again. */
+  readonly revision: number;
+}
+
+class DoesNotBuild extends Error {
+  readonly problems: readonly BuildProblem[];
+
+  constructor(problems: readonly BuildProblem[]) {
+    super('the code does not build');
+    this.problems = problems;
+  }
+}
+
+export function useSteering({ backend, program, script, revision }: SteeringOptions) {
+  const [state, setState] = useState<PageState>();
+  const [failure, setFailure] = useState<unknown>();
+  const [isBusy, setBusy] = useState(false);
+  const latestMove = useRef(0);
+  const key = `faultlab steering ${JSON.stringify([program.lab, script])}`;
+
+  async function play(each: SteeringScript): Promise<SteeringFrame> {
+    const played = await backend.play(program, each);
+    if (played.kind === 'problems') throw new DoesNotBuild(played.problems);
+    return played.value;
+  }
+
+  /** If moves overlap, the one that began last counts. */
+  async function apply(move: Promise<PageState>): Promise<void> {
+    const number = ++latestMove.current;
+    setBusy(true);
+    const [result] = await Promise.allSettled([move]);
+    if (number !== latestMove.current) return;
+    setBusy(false);
+    setFailure(result.status === 'rejected' ? result.reason : undefined);
+    if (result.status === 'rejected') return;
+    setState(result.value);
+    storeHistory(key, result.value.history);
+  }
+
+  const move = (history: SteeringHistory) => void apply(goTo(play, script, history));
+  useEffect(
+    () => move(state?.history ?? storedHistory(key) ?? historyOf(script.steps)),
+    [revision],
+  );
+
+  return {
+    state,
+    isBusy,
+    problems: failure instanceof DoesNotBuild ? failure.problems : undefined,
+    error:
+      failure === undefined || failure instanceof DoesNotBuild ? undefined : messageOf(failure),
+    move,
+    /** A choice during a move is ignored, because it was made on a state that is about to change. */
+    take(step: SteeringStep): void {
+      if (state !== undefined && !isBusy) void apply(takeStep(play, state, step));
+    },
+  };
+}
+
+function storeHistory(key: string, history: SteeringHistory): void {
+  try {
+    sessionStorage.setItem(key, JSON.stringify(history));
+  } catch {
+    // Storage may be full or forbidden. The history then lasts as long as the page.
+  }
+}
+
+function storedHistory(key: string): SteeringHistory | undefined {
+  try {
+    return JSON.parse(sessionStorage.getItem(key) ?? '');
+  } catch {
+    return undefined;
+  }
+}

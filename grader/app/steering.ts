@@ -1,0 +1,60 @@
+/**
+ * Steering as the application sees it. `lab open` provides it through its server, and the static
+ * site through its Web Worker. Both answer a step with {@link playForPage}.
+ */
+import { printableRun } from '../grading/replay-run.ts';
+import type { SimulatedLab } from '../lab/lab.ts';
+import type { SteeredScenario } from '../lab/own-scenario.ts';
+import type { SteeringScript } from '../lab/steering-script.ts';
+import type { SteerableSession } from '../steering/session.ts';
+import type { SteeringStart } from '../steering/start.ts';
+import { steer } from '../steering/steer.ts';
+import type { SteeringView } from '../steering/view.ts';
+import { runPageData } from '../viewer/run/convert.ts';
+import type { RunPageData } from '../viewer/run/data.ts';
+import type { Built, RunChoice } from './backend.ts';
+import type { SteeringOptions } from './routes.ts';
+
+/** The code that is steered. Without a terminal, it is always the student's. */
+export interface SteeredProgram extends Pick<SteeringOptions, 'solution' | 'mutant'> {
+  readonly lab: string;
+}
+
+export interface SteeringBeginning extends Omit<SteeringOptions, 'solution' | 'mutant'> {
+  readonly run?: RunChoice | undefined;
+  /** The index of an event of that run. */
+  readonly event?: number | undefined;
+}
+
+/** A method rejects with an error whose message can be shown to the student. */
+export interface SteeringBackend {
+  start(program: SteeredProgram, beginning: SteeringBeginning): Promise<Built<SteeringStart>>;
+  play(program: SteeredProgram, script: SteeringScript): Promise<Built<SteeringFrame>>;
+  /** Adds it to the student's own scenarios, and returns its id and the name of the file. */
+  save(lab: string, scenario: SteeredScenario): Promise<{ id: string; file: string }>;
+}
+
+/** All that the page shows after a step. */
+export interface SteeringFrame {
+  readonly view: SteeringView;
+  readonly data: RunPageData;
+}
+
+/** `labs` are the session's lab and those that it uses. */
+export async function playForPage(
+  session: SteerableSession,
+  script: SteeringScript,
+  labs: readonly SimulatedLab[],
+): Promise<SteeringFrame> {
+  const { lab } = session;
+  const { view, run } = await steer(session, script, labs);
+  const data = runPageData({
+    replay: printableRun(run, labs),
+    statePicture: lab.statePicture?.(),
+    title: 'A steered run',
+    lab: lab.title,
+    scenario: script.basedOn,
+    command: '',
+  });
+  return { view, data };
+}

@@ -1,0 +1,70 @@
+/**
+ * What a lab declares for `lab steer`. All of it is optional: the clusters, faults and operations
+ * come from the lab's swarms and their envelopes.
+ */
+import type { AnyContract, Contract, MessageOf } from '../cluster/contract.ts';
+import type { Cluster } from '../cluster/interface.ts';
+import type { NodeId } from '../node.ts';
+import type { OperationInput } from './envelope.ts';
+
+/** The clocks, operations and goals that `lab steer` offers. */
+export interface Steering<C extends Contract = AnyContract> {
+  /**
+   * `independent` lets time pass on one node while the others stand still. Declare it only if the
+   * contract promises safety whatever the clocks do. With leases or bounded drift it must be `shared`.
+   * @default 'shared'
+   */
+  readonly clocks?: 'shared' | 'independent';
+  /** The operations of clients, by name. @default `operate`, with all inputs of the envelope */
+  readonly operations?: Readonly<Record<string, SteeringOperation<C>>>;
+  /** Goals by name. A goal outlives edits of the code that a list of single messages would not. */
+  readonly goals?: Readonly<Record<string, NodeGoal<C> | ClusterGoal<C>>>;
+}
+
+/** Where an operation or a goal is offered. */
+interface Scope {
+  /** The parts under whose rules it is offered. @default all */
+  readonly parts?: readonly string[];
+}
+
+/** An operation of the workload. It runs through the swarm's `operate`, unless it has `begin`. */
+export interface SteeringOperation<C extends Contract = AnyContract> extends Scope {
+  /**
+   * The kinds of nodes on which it begins. The chosen node is what `draw.pick` returns to `operate`.
+   * @default the swarm chooses the node
+   */
+  readonly of?: readonly string[];
+  /** Fixed inputs for `operate`. The user chooses the others from the envelope. */
+  readonly input?: OperationInput;
+  /** Begins the operation on one of the nodes in `of`. Returns false if the node refuses it. */
+  begin?(cluster: Cluster<C>, node: NodeId): boolean;
+}
+
+/** A goal that one node reaches by calling some partners, while all other messages wait. */
+export interface NodeGoal<C extends Contract = AnyContract> extends Scope {
+  /** The words between the node and its partners: `is elected by`. */
+  readonly text: string;
+  /** The kinds of nodes that can pursue it. */
+  readonly of: readonly string[];
+  /** The kinds of nodes that can be partners. @default the same as `of` */
+  readonly partners?: readonly string[];
+  isReached(cluster: Cluster<C>, attempt: GoalAttempt<C>): boolean;
+  /** Selects messages that wait, although they are between the node and a partner. */
+  holdsBack?(message: MessageOf<C>): boolean;
+}
+
+/** The progress of a {@link NodeGoal}. */
+export interface GoalAttempt<C extends Contract = AnyContract> {
+  readonly node: NodeId;
+  readonly partners: readonly NodeId[];
+  /** The messages that have been delivered for this goal so far. */
+  readonly delivered: readonly MessageOf<C>[];
+}
+
+/** A goal that the whole cluster reaches while it runs as usual. */
+export interface ClusterGoal<C extends Contract = AnyContract> extends Scope {
+  /** The words after "run until": `there is a leader`. */
+  readonly text: string;
+  readonly of?: undefined;
+  isReached(cluster: Cluster<C>): boolean;
+}

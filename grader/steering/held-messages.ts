@@ -1,0 +1,59 @@
+/** The messages that wait in a steered run, each for as long as the contract lets it be late. */
+import type { InterceptedMessage, Interceptor } from '../cluster/delivery.ts';
+import type { Cluster } from '../cluster/interface.ts';
+import type { MessageAddress } from '../lab/steering-script.ts';
+import type { WireMessage } from '../sim/network.ts';
+import type { SteeringRules } from './rules.ts';
+
+/** The type of a message, as steps name it: `append`, `append.reply`. */
+export const typeOf = ({ method, kind }: WireMessage) =>
+  kind === 'reply' ? `${method}.reply` : method;
+
+/** Equal for messages of the same route and type. */
+export const channelOf = (wire: WireMessage) => `${wire.from} ${wire.to} ${typeOf(wire)}`;
+
+export class HeldMessages implements Interceptor {
+  readonly #cluster: Cluster;
+  readonly #rules: SteeringRules;
+  readonly #messages = new Set<InterceptedMessage>();
+
+  constructor(cluster: Cluster, rules: SteeringRules) {
+    this.#cluster = cluster;
+    this.#rules = rules;
+  }
+
+  wants(wire: WireMessage): boolean {
+    return this.#rules.allowsMessageFault('delay', wire);
+  }
+
+  take(message: InterceptedMessage): void {
+    this.#messages.add(message);
+    const latestMs = this.#rules.latestMs(message.isCopy ? 'duplication' : 'delay');
+    this.#cluster.after(message.sentMs + latestMs - this.#cluster.nowMs, () => {
+      if (!this.remove(message)) return;
+      if (this.#rules.allowsMessageFault('loss', message.wire)) message.lose('too late');
+      else message.arrive();
+    });
+  }
+
+  /** Returns false if the message was not held. */
+  remove(message: InterceptedMessage): boolean {
+    return this.#messages.delete(message);
+  }
+
+  /** The messages that can still arrive, oldest first. */
+  get waiting(): InterceptedMessage[] {
+    return [...this.#messages].filter((message) => !message.isOrphaned());
+  }
+
+  find({ from, to, message, skip = 0 }: MessageAddress): InterceptedMessage | undefined {
+    const channel = `${from} ${to} ${message}`;
+    return this.waiting.filter(({ wire }) => channelOf(wire) === channel)[skip];
+  }
+
+  /** Lets all messages arrive as soon as time passes. */
+  release(): void {
+    for (const message of this.#messages) this.#cluster.after(0, message.arrive);
+    this.#messages.clear();
+  }
+}

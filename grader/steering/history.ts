@@ -1,0 +1,49 @@
+/**
+ * The steps that a person has tried, as branches. A different step after going back starts a new
+ * branch, so nothing that was played is lost. Each function returns a new history.
+ */
+import type { SteeringStep } from '../lab/steering-script.ts';
+
+type Steps = readonly SteeringStep[];
+
+export interface SteeringHistory {
+  readonly branches: readonly Steps[];
+  /** The index of the current branch. */
+  readonly branch: number;
+  /** How many steps of the current branch are done. */
+  readonly position: number;
+}
+
+export const historyOf = (steps: Steps): SteeringHistory => ({
+  branches: [steps],
+  branch: 0,
+  position: steps.length,
+});
+
+/** All steps of the current branch, including those that were taken back. */
+export const branchOf = ({ branches, branch }: SteeringHistory): Steps => branches[branch] ?? [];
+
+export const doneStepsOf = (history: SteeringHistory): Steps =>
+  branchOf(history).slice(0, history.position);
+
+export function moveTo(history: SteeringHistory, position: number): SteeringHistory {
+  return { ...history, position: Math.max(0, Math.min(position, branchOf(history).length)) };
+}
+
+/** Switches to the end of a branch. */
+export const switchTo = (history: SteeringHistory, branch: number): SteeringHistory =>
+  moveTo({ ...history, branch }, Number.POSITIVE_INFINITY);
+
+/** Adds a step. If a branch already continues with it, that branch becomes the current one. */
+export function withStep(history: SteeringHistory, step: SteeringStep): SteeringHistory {
+  const { branches, branch } = history;
+  const steps = [...doneStepsOf(history), step];
+  const position = steps.length;
+  const continues = (i: number) =>
+    JSON.stringify(branches[i]?.slice(0, position)) === JSON.stringify(steps);
+  const known = [branch, ...branches.keys()].find(continues);
+  if (known !== undefined) return { branches, branch: known, position };
+  if (history.position === branchOf(history).length)
+    return { branches: branches.with(branch, steps), branch, position };
+  return { branches: [...branches, steps], branch: branches.length, position };
+}

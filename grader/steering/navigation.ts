@@ -1,0 +1,62 @@
+/**
+ * Moves through the history of a steering session, for the page and for the terminal. Each move
+ * runs a script. A step that is refused changes nothing but the notice.
+ */
+import { STEPS_MAX, type SteeringScript, type SteeringStep } from '../lab/steering-script.ts';
+import { describeStepIn } from './format.ts';
+import { doneStepsOf, moveTo, type SteeringHistory, withStep } from './history.ts';
+import type { SteeringView } from './view.ts';
+
+interface Played {
+  readonly view: SteeringView;
+}
+
+/** Runs a script, and returns its view with whatever else the caller shows. */
+export type Player<Frame extends Played> = (script: SteeringScript) => Promise<Frame>;
+
+export interface SteeringState<Frame extends Played> {
+  readonly history: SteeringHistory;
+  /** The result of the steps that are done. */
+  readonly frame: Frame;
+  /** Says which step of the last move could not be done, and why. */
+  readonly refusal?: string | undefined;
+}
+
+/** Goes to the position of `history`, or as near to it as the code allows. */
+export async function goTo<Frame extends Played>(
+  play: Player<Frame>,
+  start: SteeringScript,
+  history: SteeringHistory,
+): Promise<SteeringState<Frame>> {
+  const frame = await play({ ...start, steps: doneStepsOf(history) });
+  const { stepsBegun } = frame.view;
+  const refusal = refusalIn(frame.view);
+  if (refusal === undefined) return { history: moveTo(history, stepsBegun), frame };
+  return { ...(await goTo(play, start, moveTo(history, stepsBegun - 1))), refusal };
+}
+
+export async function takeStep<Frame extends Played>(
+  play: Player<Frame>,
+  state: SteeringState<Frame>,
+  step: SteeringStep,
+): Promise<SteeringState<Frame>> {
+  const { history } = state;
+  const { script, outcome } = state.frame.view;
+  if (outcome.kind !== 'open') return { ...state, refusal: 'This run is over. Go back first.' };
+  if (history.position >= STEPS_MAX)
+    return { ...state, refusal: `A run has at most ${STEPS_MAX} steps.` };
+  const frame = await play({ ...script, steps: [...doneStepsOf(history), step] });
+  const { view } = frame;
+  // The code may have been edited since the last move, so that the run ends at an earlier step.
+  if (view.stepsBegun <= history.position) return goTo(play, script, history);
+  const refusal = refusalIn(view);
+  if (refusal !== undefined) return { ...state, refusal };
+  return { history: withStep(history, view.script.steps.at(-1) ?? step), frame };
+}
+
+function refusalIn(view: SteeringView): string | undefined {
+  const { outcome, script, stepsBegun } = view;
+  const step = script.steps[stepsBegun - 1];
+  if (outcome.kind !== 'refused' || step === undefined) return undefined;
+  return `Step ${stepsBegun} (${describeStepIn(view, step)}) cannot be done: ${outcome.reason}.`;
+}

@@ -1,0 +1,71 @@
+/**
+ * Pursues the goal of one node. Only its own calls to its partners and their replies are delivered,
+ * and when none is left, time passes until it sends more. This knows no protocol, so a saved goal
+ * still holds after timeouts, batches or rounds of messages have changed.
+ */
+import type { InterceptedMessage } from '../cluster/delivery.ts';
+import type { NodeGoal } from '../lab/steering.ts';
+import type { NodeId } from '../node.ts';
+import { seconds } from '../results/text.ts';
+import type { WireMessage } from '../sim/network.ts';
+import { channelOf } from './held-messages.ts';
+import { ImpossibleStep, PATIENCE_MS, type SteeredCluster } from './steered-cluster.ts';
+
+/**
+ * The speed of the partners' clocks. They must run, because a voter that has just heard a leader
+ * refuses. They must be slow, or the partners would time out first.
+ */
+const PARTNER_CLOCK_RATE = 0.25;
+/** The partners' clocks advance in steps of this much of the node's time. */
+const SLICE_MS = 10;
+
+export interface Pursuit {
+  readonly goal: NodeGoal;
+  readonly node: NodeId;
+  readonly partners: readonly NodeId[];
+}
+
+/** @throws {ImpossibleStep} when the goal is not reached in time */
+export function pursue(steered: SteeredCluster, { goal, node, partners }: Pursuit): void {
+  const { cluster, control, held } = steered;
+  const older = new Set(held.waiting);
+  const delivered: WireMessage[] = [];
+  const isReached = () => goal.isReached(cluster, { node, partners, delivered });
+  const isUseful = ({ wire }: InterceptedMessage) => {
+    const [caller, callee] = wire.kind === 'request' ? [wire.from, wire.to] : [wire.to, wire.from];
+    return caller === node && partners.includes(callee) && !goal.holdsBack?.(wire);
+  };
+  const waitForSlice = () => {
+    const [sinceMs, sent] = [cluster.nowMs, cluster.count('messages')];
+    steered.withClocksOf([node], () =>
+      steered.pass(SLICE_MS, () => cluster.count('messages') > sent),
+    );
+    if (steered.rules.hasIndependentClocks)
+      for (const partner of partners)
+        control.advanceClock(partner, PARTNER_CLOCK_RATE * (cluster.nowMs - sinceMs));
+  };
+  const endMs = cluster.nowMs + PATIENCE_MS;
+  while (!isReached()) {
+    if (cluster.nowMs >= endMs)
+      throw new ImpossibleStep(`it has not happened after ${seconds(PATIENCE_MS)} of trying`);
+    const message = steered.nextDeliverable(isUseful);
+    if (message === undefined) waitForSlice();
+    else {
+      delivered.push(message.wire);
+      steered.deliver(message);
+    }
+  }
+  dropRepeats(
+    steered,
+    held.waiting.filter((message) => !older.has(message)),
+  );
+}
+
+/** Each further attempt has sent the bystanders another message. Only the newest of them stays. */
+function dropRepeats(steered: SteeredCluster, messages: readonly InterceptedMessage[]): void {
+  const newest = new Map(messages.map((message) => [channelOf(message.wire), message]));
+  for (const message of messages) {
+    const isRepeated = newest.get(channelOf(message.wire)) !== message;
+    if (isRepeated && steered.messageObstacle('drop', message) === undefined) steered.drop(message);
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * What may be chosen in a steered run. Faults stay within the envelope, because the contract
+ * promises nothing beyond it, and a correct program must never be accused.
+ */
+import { methodsFor } from '../cluster/node-rules.ts';
+import type { Envelope, FaultKind, OperationInput } from '../lab/envelope.ts';
+import { findScenario, type SimulatedLab } from '../lab/lab.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import type { ClusterGoal, NodeGoal, SteeringOperation } from '../lab/steering.ts';
+import type { SteeringScript } from '../lab/steering-script.ts';
+import type { NodeId } from '../node.ts';
+import { kindOf } from '../sim/names.ts';
+import type { WireMessage } from '../sim/network.ts';
+import { eligibleNodes } from '../swarm/draw-fault.ts';
+import { partOf, type Setup, setupFor } from './setups.ts';
+
+const DEFAULT_OPERATIONS: Readonly<Record<string, SteeringOperation>> = { operate: {} };
+
+export class SteeringRules {
+  /** The scenario that provides the workload and the invariants. */
+  readonly base: Scenario;
+  readonly setup: Setup;
+  readonly hasIndependentClocks: boolean;
+  readonly #lab: SimulatedLab;
+
+  /** Returns undefined if the script is based on a scenario that cannot be steered. */
+  static of(lab: SimulatedLab, { basedOn, seed = 1 }: SteeringScript): SteeringRules | undefined {
+    const [base, setup] = [findScenario(lab, basedOn), setupFor(lab, basedOn, seed)];
+    return base && setup && new SteeringRules(lab, base, setup);
+  }
+
+  private constructor(lab: SimulatedLab, base: Scenario, setup: Setup) {
+    this.#lab = lab;
+    this.base = base;
+    this.setup = setup;
+    this.hasIndependentClocks = lab.steering?.clocks === 'independent';
+  }
+
+  get #faults(): Envelope['faults'] {
+    return this.setup.envelope.faults;
+  }
+
+  allowsFault(kind: FaultKind, node: NodeId): boolean {
+    return kind in this.#faults && eligibleNodes(this.#faults, kind, [node]).length > 0;
+  }
+
+  allowsMessageFault(kind: 'loss' | 'duplication' | 'delay', wire: WireMessage): boolean {
+    const limits = this.#faults[kind];
+    return limits !== undefined && (limits.only?.matches(wire) ?? true);
+  }
+
+  /** How late a message may be. A scenario often keeps below the limit of the lab, for speed. */
+  latestMs(kind: 'duplication' | 'delay'): number {
+    return Math.max(this.#faults[kind]?.maxMs ?? 0, this.#lab.envelope?.faults[kind]?.maxMs ?? 0);
+  }
+
+  /** The time after the first fault by which the contract promises that all are over. */
+  get faultWindowMs(): number {
+    const { areFaultsBounded, longestFaultMs } = this.setup.envelope;
+    if (!areFaultsBounded) return Number.POSITIVE_INFINITY;
+    return Math.max(longestFaultMs, this.#lab.envelope?.longestFaultMs ?? 0);
+  }
+
+  /** Only an `inspect` that the lab requires is known to have no effects. */
+  mayInspect(node: NodeId): boolean {
+    return methodsFor(this.#lab.methods, node).includes('inspect');
+  }
+
+  /** The operations on a cluster of these nodes. A scripted scenario has no `operate` to run. */
+  operationsOn(nodes: readonly NodeId[]): Map<string, SteeringOperation> {
+    const declared = this.#inScope(this.#lab.steering?.operations ?? DEFAULT_OPERATIONS, nodes);
+    return new Map(declared.filter(([, { begin }]) => begin ?? this.base.workload));
+  }
+
+  goalsOn(nodes: readonly NodeId[]): Map<string, NodeGoal | ClusterGoal> {
+    return new Map(this.#inScope(this.#lab.steering?.goals ?? {}, nodes));
+  }
+
+  #inScope<T extends Pick<SteeringOperation, 'parts' | 'of'> | ClusterGoal>(
+    declared: Readonly<Record<string, T>>,
+    nodes: readonly NodeId[],
+  ): [string, T][] {
+    const part = partOf(this.#lab, this.base);
+    return Object.entries(declared).filter(
+      ([, { parts = [part], of }]) => parts.includes(part) && nodesOfKinds(nodes, of).length > 0,
+    );
+  }
+
+  /** The inputs of an operation that are left to choose, each with its distinct values. */
+  choicesOf({ input = {}, begin }: SteeringOperation): Record<string, readonly unknown[]> {
+    const open = Object.entries(begin ? {} : this.setup.envelope.inputs).filter(
+      ([name]) => !Object.hasOwn(input, name),
+    );
+    return Object.fromEntries(
+      open.map(([name, values]) => [
+        name,
+        [...new Map(values.map((value) => [JSON.stringify(value), value])).values()],
+      ]),
+    );
+  }
+
+  /** Completes the chosen inputs of an operation. */
+  inputOf(operation: SteeringOperation, chosen: OperationInput): OperationInput {
+    const firsts = Object.entries(this.choicesOf(operation)).map(([name, [first]]) => [
+      name,
+      first,
+    ]);
+    return { ...Object.fromEntries(firsts), ...chosen, ...operation.input };
+  }
+}
+
+/** All nodes, if no kinds are given. */
+export const nodesOfKinds = (nodes: readonly NodeId[], kinds: readonly string[] | undefined) =>
+  nodes.filter((node) => kinds?.includes(kindOf(node)) ?? true);

@@ -1,0 +1,132 @@
+/**
+ * Turns a script into a scenario. An interactive session and `lab test` both run this scenario, so
+ * what was played is exactly what is tested. Going back is a run of a shorter script.
+ */
+import { SimCluster } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/interface.ts';
+import type { ManualControl } from '../cluster/manual-control.ts';
+import { RunEnded } from '../cluster/run-hooks.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import type { SteeringScript, SteeringStep } from '../lab/steering-script.ts';
+import { seconds } from '../results/text.ts';
+import { DEFAULT_PROFILE } from '../sim/network.ts';
+import { EventStorm } from '../sim/simulation.ts';
+import { describeStep } from './format.ts';
+import { type ActingStep, actorOf, perform } from './perform.ts';
+import type { SteeringRules } from './rules.ts';
+import { ImpossibleStep, SteeredCluster } from './steered-cluster.ts';
+
+/** A scenario without final checks runs for this long at the end, watched by its invariants. */
+const AFTERMATH_MS = 5000;
+
+/** The steps leave most of a run's events to the final checks, which would otherwise end as a storm. */
+const STEP_EVENTS_MAX = 50_000;
+
+/** The progress of one run of a script. */
+export interface Playback {
+  readonly steered: SteeredCluster;
+  /** The steps that were begun, each with the index of its first event in the trace. */
+  readonly begun: { step: SteeringStep; readonly firstEvent: number }[];
+  /** Why the last of them could not be done. */
+  refusal?: string;
+}
+
+export interface SteeredScenarioOptions {
+  readonly rules: SteeringRules;
+  readonly script: SteeringScript;
+  /** Called when the steering begins. The playback then changes with each step. */
+  readonly onPlayback?: (playback: Playback) => void;
+}
+
+export function steeredScenario(options: SteeredScenarioOptions): Scenario {
+  const { rules, script } = options;
+  const { sweep, orders, sizes, plan, ...base } = rules.base;
+  const { from } = script;
+  const start = from
+    ? { sizes, plan: from.plan ? () => from.plan ?? [] : plan }
+    : { nodes: script.nodes ?? rules.setup.sizes[0] };
+  return {
+    ...base,
+    ...start,
+    script,
+    prepare(cluster) {
+      if (!(cluster instanceof SimCluster)) throw new Error('only a simulation can be steered');
+      const control = cluster.createManualControl();
+      // This is scheduled first, so that it precedes all other events of its instant.
+      cluster.after(takeoverMsOf(options), () => play(cluster, control, options));
+      base.prepare?.(cluster);
+    },
+    run(cluster) {
+      if (from === undefined) cluster.run(takeoverMsOf(options));
+      else base.run(cluster);
+      cluster.sometimes(`${base.id} goes on until ${seconds(takeoverMsOf(options))}`, false);
+    },
+  };
+}
+
+/** With shared clocks, timers would fire while the nodes start, and pile up held messages. */
+function takeoverMsOf({ rules, script }: SteeredScenarioOptions): number {
+  return script.from?.atMs ?? (rules.hasIndependentClocks ? 0 : startMsOf(rules));
+}
+
+const startMsOf = ({ base }: SteeringRules) => base.workload?.startMs ?? 0;
+
+/** Takes the cluster over from its scenario, performs the steps, and ends the run. */
+function play(cluster: SimCluster, control: ManualControl, options: SteeredScenarioOptions): never {
+  const { rules, script, onPlayback } = options;
+  const hasFinalChecks = rules.base.workload?.abandonPlan(cluster) ?? false;
+  if (script.from) stopRandomFaults(cluster);
+  // The first fault of a scenario can have been at its very start.
+  const faultsBeganMs = script.from ? 0 : cluster.nowMs;
+  const steered = new SteeredCluster({ cluster, control, rules, faultsBeganMs });
+  const playback: Playback = { steered, begun: [] };
+  onPlayback?.(playback);
+  cluster.run(Math.max(0, startMsOf(rules) - cluster.nowMs));
+  const eventsMax = cluster.simulation.events + STEP_EVENTS_MAX;
+  for (const [i, step] of script.steps.entries()) {
+    const entry = { step, firstEvent: cluster.trace.length };
+    playback.begun.push(entry);
+    if (step.do === 'finish') {
+      steered.release();
+      if (hasFinalChecks) rules.base.run(cluster);
+      else cluster.run(AFTERMATH_MS);
+      break;
+    }
+    try {
+      entry.step = performAndRecord(steered, step);
+      if (cluster.simulation.events > eventsMax)
+        throw new ImpossibleStep(`the steps would take more than ${STEP_EVENTS_MAX} events`);
+    } catch (error) {
+      playback.refusal = refusalOf(error);
+      const text = describeStep(step, rules.goalsOn(steered.names));
+      cluster.undecided = `step ${i + 1} (${text}) cannot be done: ${playback.refusal}`;
+      break;
+    }
+  }
+  throw new RunEnded();
+}
+
+/** What a scenario has scheduled goes on, but chance no longer decides what happens. */
+function stopRandomFaults(cluster: Cluster): void {
+  cluster.filter(undefined);
+  cluster.network(DEFAULT_PROFILE);
+  for (const node of [...cluster.nodes, ...cluster.clients]) cluster.disarm(node);
+}
+
+/** Adds to a step the change of role that it has caused, which a later run must repeat. */
+function performAndRecord(steered: SteeredCluster, step: ActingStep): SteeringStep {
+  const actor = actorOf(step);
+  const before = actor && steered.names.includes(actor) && steered.roleOf(actor);
+  perform(steered, step);
+  const becomes = actor && steered.roleOf(actor);
+  const hasChanged = becomes && becomes !== before;
+  return hasChanged && (step.do === 'deliver' || step.do === 'timer') ? { ...step, becomes } : step;
+}
+
+/** Steering can hold up progress, or go on for too long, so a missed limit proves nothing. */
+function refusalOf(error: unknown): string {
+  if (error instanceof ImpossibleStep || error instanceof EventStorm) return error.message;
+  const finding = error instanceof RunEnded ? error.finding : undefined;
+  if (finding?.kind !== 'liveness') throw error;
+  return `the workload does not wait this long (${finding.rule})`;
+}

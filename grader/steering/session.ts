@@ -1,0 +1,25 @@
+/** The part of a simulation session that steering needs. The runners, a layer above, provide it. */
+import type { SimulatedLab } from '../lab/lab.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import type { NodeId } from '../node.ts';
+import type { SeedResult, Step } from '../results/report.ts';
+import type { TraceRecord } from '../trace/trace.ts';
+
+/** With shared code, every run that breaks a rule would be made twice. */
+export const TRACED = { keepTrace: true, withoutSharedCode: true, locatesEndlessLoops: true };
+
+export interface TracedRun {
+  readonly result: SeedResult;
+  readonly names: readonly NodeId[];
+  readonly plan: readonly Step[];
+  readonly trace: readonly TraceRecord[];
+}
+
+export interface SteerableSession<Run extends TracedRun = TracedRun> {
+  readonly lab: SimulatedLab;
+  run(
+    scenario: Scenario,
+    seed: number,
+    options: typeof TRACED & { readonly plan?: readonly Step[] },
+  ): Promise<Run>;
+}

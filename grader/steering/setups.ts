@@ -1,0 +1,65 @@
+/**
+ * Finds the scenarios of a lab that can be steered. A steered run borrows its workload, invariants
+ * and envelope from a swarm. Holding a message delays it, so the envelope must allow that.
+ */
+import type { Envelope } from '../lab/envelope.ts';
+import { findScenario, runnableOf, type SimulatedLab } from '../lab/lab.ts';
+import { nodeCountsOf, type Scenario } from '../lab/scenario.ts';
+import { kindOf, type NodeCounts, namesOf } from '../sim/names.ts';
+import { formatSize } from './format.ts';
+
+/** The most nodes that a person can keep in view. */
+export const NODES_MAX = 20;
+
+/** A scenario under whose rules an empty cluster can be steered. */
+export interface Setup {
+  readonly scenario: Scenario;
+  readonly part: string;
+  readonly envelope: Envelope;
+  /** The clusters of the envelope that are small enough, without repeats. */
+  readonly sizes: readonly [NodeCounts, ...NodeCounts[]];
+}
+
+/** One setup for each part and set of node kinds, in the order of the parts. */
+export function setupsOf(lab: SimulatedLab): Setup[] {
+  const setups = new Map<string, Setup>();
+  for (const scenario of runnableOf(lab)) {
+    const setup = scenario.hidden ? undefined : asSetup(lab, scenario);
+    const key = `${setup?.part} ${kindsOf(scenario.nodes)}`;
+    if (setup !== undefined && !setups.has(key)) setups.set(key, setup);
+  }
+  return [...setups.values()].sort((a, b) => a.part.localeCompare(b.part));
+}
+
+/**
+ * The setup whose envelope limits the steering of a scenario: its own, or else that of the nearest
+ * part from its own on that has the same kinds of nodes.
+ */
+export function setupFor(lab: SimulatedLab, id: string, seed: number): Setup | undefined {
+  const scenario = findScenario(lab, id);
+  if (scenario === undefined || scenario.bypassesWorkload) return undefined;
+  const kinds = kindsOf(nodeCountsOf(scenario, seed));
+  const covers = ({ part, sizes }: Setup) =>
+    part >= partOf(lab, scenario) &&
+    sizes.some((size) => kinds.every((kind) => kindsOf(size).includes(kind)));
+  return asSetup(lab, scenario) ?? setupsOf(lab).find(covers);
+}
+
+function asSetup(lab: SimulatedLab, scenario: Scenario): Setup | undefined {
+  const { envelope, workload, script } = scenario;
+  if (envelope?.faults.delay === undefined || workload === undefined || script) return undefined;
+  const distinct = new Map(envelope.sizes.map((size) => [formatSize(size), size]));
+  const [first, ...rest] = [...distinct.values()].filter(
+    (size) => namesOf(size).length <= NODES_MAX,
+  );
+  if (first === undefined) return undefined;
+  return { scenario, part: partOf(lab, scenario), envelope, sizes: [first, ...rest] };
+}
+
+/** A hunt belongs to the last part that it needs. */
+export function partOf({ parts, hunts }: SimulatedLab, { id }: Scenario): string {
+  const part = parts.find(({ scenarios }) => scenarios.some((each) => each.id === id));
+  return part?.id ?? hunts?.find((hunt) => hunt.id === id)?.needs.at(-1) ?? parts[0]?.id ?? '';
+}
+
+const kindsOf = (counts: NodeCounts) => [...new Set(namesOf(counts).map(kindOf))].sort();

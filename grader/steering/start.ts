@@ -1,0 +1,135 @@
+/** Decides where a steering session begins: with an empty cluster, or within a run of a scenario. */
+import { findScenario, type SimulatedLab } from '../lab/lab.ts';
+import { hasVariations, nodeCountsOf } from '../lab/scenario.ts';
+import type { SteeringScript } from '../lab/steering-script.ts';
+import type { Step } from '../results/report.ts';
+import { seconds } from '../results/text.ts';
+import { namesOf } from '../sim/names.ts';
+import { formatSize } from './format.ts';
+import { type SteerableSession, TRACED } from './session.ts';
+import { NODES_MAX, type Setup, setupFor, setupsOf } from './setups.ts';
+
+export type StartRequest = EmptyClusterRequest | RunRequest;
+
+interface EmptyClusterRequest {
+  readonly scenario?: undefined;
+  /** The letter of a part, or the id of a setup if the part has several. */
+  readonly part?: string | undefined;
+  /** The parts in which the student has points. Without `part`, the last of them is taken. */
+  readonly partsReached?: readonly string[] | undefined;
+  /** One of the setup's sizes, as `formatSize` writes it. @default the first */
+  readonly nodes?: string | undefined;
+  readonly seed?: number | undefined;
+}
+
+interface RunRequest {
+  readonly scenario: string;
+  readonly seed: number;
+  /** Replaces the plan that the scenario draws. */
+  readonly plan?: readonly Step[] | undefined;
+  /** The index of an event in the trace. The run stops just before its instant. @default the last */
+  readonly event?: number | undefined;
+  /** The time at which the run stops, in place of `event`. */
+  readonly atMs?: number | undefined;
+}
+
+/** A setup as a user chooses it. */
+export interface SetupSummary {
+  readonly id: string;
+  readonly part: string;
+  /** The title of the part, or of the scenario if the part has several setups. */
+  readonly title: string;
+  readonly sizes: readonly string[];
+}
+
+export interface StartProblem {
+  readonly what: string;
+  readonly allowed?: readonly string[];
+  readonly todo: string;
+}
+
+export interface SteeringStart {
+  /** It has steps if the scenario is one that was saved from steering. */
+  readonly script: SteeringScript;
+  readonly setups: readonly SetupSummary[];
+}
+
+/** The parts that have points, from the points by part. */
+export const partsWithPoints = (points: Readonly<Record<string, number>> = {}): string[] =>
+  Object.entries(points).flatMap(([part, earned]) => (earned > 0 ? part : []));
+
+export async function startSteering(
+  session: SteerableSession,
+  request: StartRequest,
+): Promise<SteeringStart | StartProblem> {
+  const { lab } = session;
+  const setups = setupsOf(lab);
+  const problem = whyNotSteerable(lab);
+  if (problem !== undefined) return problem;
+  const script =
+    request.scenario === undefined
+      ? emptyCluster(setups, request)
+      : await withinRun(session, request);
+  if ('what' in script) return script;
+  const summaries = setups.map(({ scenario, part, sizes }) => {
+    const isOnly = setups.filter((other) => other.part === part).length === 1;
+    const { title } = (isOnly && lab.parts.find(({ id }) => id === part)) || scenario;
+    return { id: scenario.id, part, title, sizes: sizes.map(formatSize) };
+  });
+  return { script, setups: summaries };
+}
+
+export function whyNotSteerable(lab: SimulatedLab): StartProblem | undefined {
+  if (setupsOf(lab).length > 0) return undefined;
+  return {
+    what: `${lab.slug} cannot be steered: none of its swarms lets messages wait in a cluster of at most ${NODES_MAX} nodes`,
+    todo: `script the faults instead: lab start ${lab.slug} --scenarios`,
+  };
+}
+
+function emptyCluster(
+  setups: readonly Setup[],
+  { part, partsReached = [], nodes, seed = 1 }: EmptyClusterRequest,
+): SteeringScript | StartProblem {
+  const furthest = setups.findLast((each) => partsReached.includes(each.part)) ?? setups[0];
+  const wanted = part?.toUpperCase() ?? furthest?.part;
+  const setup = setups.find((each) => each.part === wanted || each.scenario.id === wanted);
+  if (setup === undefined) {
+    const nameOf = (each: Setup) =>
+      setups.find((other) => other.part === each.part) === each ? each.part : each.scenario.id;
+    const what = `there is no part ${JSON.stringify(part)} that can be steered`;
+    return { what, allowed: setups.map(nameOf), todo: 'give one of these' };
+  }
+  const size = setup.sizes.find((each) => nodes === undefined || formatSize(each) === nodes);
+  if (size === undefined) {
+    const what = `the contract of part ${setup.part} has no cluster of ${JSON.stringify(nodes)}`;
+    return { what, allowed: setup.sizes.map(formatSize).sort(), todo: 'give one of these sizes' };
+  }
+  return { basedOn: setup.scenario.id, seed, nodes: size, steps: [] };
+}
+
+async function withinRun(
+  session: SteerableSession,
+  request: RunRequest,
+): Promise<SteeringScript | StartProblem> {
+  const { lab } = session;
+  const { scenario: id, seed, plan, event } = request;
+  const scenario = findScenario(lab, id);
+  if (scenario?.script !== undefined) return { ...scenario.script, seed };
+  const todo = `steer an empty cluster instead: lab steer ${lab.slug}`;
+  if (scenario === undefined || setupFor(lab, id, seed) === undefined)
+    return { what: `${id} cannot be steered: no swarm of ${lab.slug} has its workload`, todo };
+  const nodeCount = namesOf(nodeCountsOf(scenario, seed)).length;
+  if (nodeCount > NODES_MAX)
+    return { what: `${id} has ${nodeCount} nodes, and at most ${NODES_MAX} can be steered`, todo };
+  // The run may be one of the seed's variations, so its own plan is the one to continue.
+  const run = await session.run(scenario, seed, { ...TRACED, ...(plan && { plan }) });
+  const lastMs = run.trace.at(-1)?.atMs ?? 0;
+  const atMs = request.atMs ?? run.trace.at(event ?? -1)?.atMs;
+  if (atMs === undefined || atMs > lastMs) {
+    const what = `${id} has ${run.trace.length} events with seed ${seed}, the last at ${seconds(lastMs)}`;
+    return { what, todo: 'begin earlier' };
+  }
+  const isDrawn = plan === undefined && !hasVariations(scenario);
+  return { basedOn: id, seed, from: { atMs, ...(!isDrawn && { plan: run.plan }) }, steps: [] };
+}

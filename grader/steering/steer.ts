@@ -1,0 +1,161 @@
+/**
+ * Runs a script, and describes where it has led. This keeps no state: each step forward or back is
+ * a new run from the start, which takes milliseconds in a warm session.
+ */
+import type { SimulatedLab } from '../lab/lab.ts';
+import { MESSAGE_ACTIONS, NODE_ACTIONS, type SteeringScript } from '../lab/steering-script.ts';
+import type { NodeId } from '../node.ts';
+import type { SeedResult } from '../results/report.ts';
+import { sanitizeDeep, sanitizeLine } from '../results/sanitize.ts';
+import { sortNodes } from '../sim/names.ts';
+import type { WireMessage } from '../sim/network.ts';
+import type { EventKind } from '../trace/event.ts';
+import { formatBrief, formatMethod } from '../trace/format.ts';
+import type { TraceRecord } from '../trace/trace.ts';
+import { channelOf, typeOf } from './held-messages.ts';
+import { nodesOfKinds, SteeringRules } from './rules.ts';
+import { type Playback, steeredScenario } from './scenario.ts';
+import { type SteerableSession, TRACED, type TracedRun } from './session.ts';
+import type { SteeredCluster } from './steered-cluster.ts';
+import type { MessageView, NodeView, Outcome, SteeringView } from './view.ts';
+
+type MessageFormatters = NonNullable<SimulatedLab['messageFormatters']>;
+
+const EFFECT_KINDS: readonly EventKind[] = [
+  'call',
+  'return',
+  'emit',
+  'state',
+  'log',
+  'crash',
+  'restart',
+  'fault',
+  'timeout',
+];
+const EFFECTS_MAX = 12;
+
+/**
+ * `labs` are the session's lab and those that it uses. Their formatters summarize the messages.
+ * @throws {Error} if the script is based on a scenario that cannot be steered
+ */
+export async function steer<Run extends TracedRun>(
+  session: SteerableSession<Run>,
+  script: SteeringScript,
+  labs: readonly SimulatedLab[],
+): Promise<{ readonly view: SteeringView; readonly run: Run }> {
+  const rules = SteeringRules.of(session.lab, script);
+  if (rules === undefined) throw new Error(`${script.basedOn} cannot be steered`);
+  // A session may repeat a run, and the last one counts.
+  const playbacks: Playback[] = [];
+  const scenario = steeredScenario({ rules, script, onPlayback: (each) => playbacks.push(each) });
+  const run = await session.run(scenario, script.seed ?? 1, TRACED);
+  const playback = playbacks.at(-1);
+  const { begun = [], steered } = playback ?? {};
+  const names = sortNodes(run.names);
+  const formatters = Object.assign({}, ...labs.map(({ messageFormatters }) => messageFormatters));
+  const states = statesOf(run.trace);
+  const view: SteeringView = {
+    script: { ...script, steps: script.steps.map((step, i) => begun[i]?.step ?? step) },
+    stepsBegun: begun.length,
+    outcome: sanitizeDeep(outcomeOf(run.result, playback)),
+    nowMs: run.result.virtualMs,
+    hasIndependentClocks: rules.hasIndependentClocks,
+    nodes: steered ? names.map((node) => nodeViewOf(steered, node, states.get(node))) : [],
+    messages: steered ? messageViewsOf(steered, formatters) : [],
+    operations: [...rules.operationsOn(names)].map(([name, operation]) => ({
+      name,
+      nodes: operation.of && nodesOfKinds(names, operation.of),
+      inputs: rules.choicesOf(operation),
+    })),
+    goals: [...rules.goalsOn(names)].map(([name, goal]) => ({
+      name,
+      text: goal.text,
+      nodes: goal.of && nodesOfKinds(names, goal.of),
+      partners: goal.of ? nodesOfKinds(names, goal.partners ?? goal.of) : [],
+    })),
+    effects: effectsOf(run.trace.slice(begun.at(-1)?.firstEvent ?? run.trace.length)),
+  };
+  return { view, run };
+}
+
+function outcomeOf({ finding, undecided }: SeedResult, playback: Playback | undefined): Outcome {
+  if (finding !== undefined) return { kind: 'failed', finding };
+  if (playback?.refusal !== undefined) return { kind: 'refused', reason: playback.refusal };
+  if (undecided !== undefined) return { kind: 'undecided', reason: undecided };
+  return { kind: playback?.begun.at(-1)?.step.do === 'finish' ? 'passed' : 'open' };
+}
+
+/** States come from the trace, because no code of a node may be called after its run has ended. */
+function statesOf(trace: readonly TraceRecord[]): Map<NodeId, object> {
+  const states = new Map<NodeId, object>();
+  for (const { node = '', facts } of trace) {
+    if (facts.kind === 'crash') states.delete(node);
+    else if (facts.changes) states.set(node, { ...states.get(node), ...facts.changes });
+  }
+  return states;
+}
+
+function nodeViewOf(steered: SteeredCluster, id: NodeId, state: object = {}): NodeView {
+  const { cluster, control, names, rules } = steered;
+  const nextTimerMs = control.nextTimerMs(id);
+  const cutFrom = sortNodes(names.filter((to) => control.isCut({ from: id, to })));
+  const hasTimer = rules.hasIndependentClocks && steered.isRunning(id) && nextTimerMs !== undefined;
+  const mayBeCut = rules.allowsFault('partition', id) && cutFrom.length < names.length - 1;
+  return {
+    id,
+    status: steered.isRunning(id) ? 'up' : cluster.isUp(id) ? 'paused' : 'down',
+    state: Object.entries(state).map(([field, value]) => [
+      sanitizeLine(field),
+      sanitizeLine(typeof value === 'string' ? value : formatBrief(value)),
+    ]),
+    nextTimerMs,
+    cutFrom,
+    actions: [
+      ...(hasTimer ? (['timer'] as const) : []),
+      ...NODE_ACTIONS.filter((action) => steered.nodeObstacle(action, id) === undefined),
+      ...(mayBeCut ? (['cut'] as const) : []),
+    ],
+  };
+}
+
+function messageViewsOf(steered: SteeredCluster, formatters: MessageFormatters): MessageView[] {
+  const counts = new Map<string, number>();
+  return steered.held.waiting.map((message) => {
+    const { wire, isCopy } = message;
+    const skip = counts.get(channelOf(wire)) ?? 0;
+    counts.set(channelOf(wire), skip + 1);
+    return {
+      address: { from: wire.from, to: wire.to, message: typeOf(wire), ...(skip ? { skip } : {}) },
+      name: sanitizeLine(formatMethod(wire)),
+      summary: sanitizeLine(summaryOf(wire, formatters)),
+      isCopy,
+      actions: MESSAGE_ACTIONS.filter((action) => !steered.messageObstacle(action, message)),
+      obstacle: steered.messageObstacle('deliver', message),
+    };
+  });
+}
+
+function summaryOf(wire: WireMessage, formatters: MessageFormatters): string {
+  const format = Object.hasOwn(formatters, wire.method) ? formatters[wire.method] : undefined;
+  try {
+    return format?.(wire) ?? formatBrief(wire.body);
+  } catch {
+    return formatBrief(wire.body); // The body does not match the lab's contract.
+  }
+}
+
+function effectsOf(events: readonly TraceRecord[]): string[] {
+  // The role that a node shows at its boot comes before it has read its disk, and would mislead.
+  const isAtBoot = ({ node, atMs }: TraceRecord) =>
+    events.some((boot) => boot.kind === 'restart' && boot.node === node && boot.atMs === atMs);
+  const effects = events.filter(
+    (event) => EFFECT_KINDS.includes(event.kind) && !(event.kind === 'state' && isAtBoot(event)),
+  );
+  const omitted = effects.length - EFFECTS_MAX;
+  return [
+    ...(omitted > 0 ? [`… ${omitted} earlier`] : []),
+    ...effects
+      .slice(-EFFECTS_MAX)
+      .map(({ node = '', text }) => sanitizeLine(`${node} ${text}`.trim())),
+  ];
+}

@@ -1,0 +1,177 @@
+/**
+ * A cluster whose nodes stand still. Messages wait until they are delivered, disks finish by
+ * themselves, and time passes only on request. Where the lab declares independent clocks, the clock
+ * of a node stops, too, unless it is that node's turn.
+ */
+import type { InterceptedMessage } from '../cluster/delivery.ts';
+import type { Cluster } from '../cluster/interface.ts';
+import type { ManualControl } from '../cluster/manual-control.ts';
+import type { MessageAction, NodeAction } from '../lab/steering-script.ts';
+import type { NodeId } from '../node.ts';
+import { seconds } from '../results/text.ts';
+import { HeldMessages } from './held-messages.ts';
+import type { SteeringRules } from './rules.ts';
+
+/** The latency of a message that is delivered by hand, and the least time that a step takes. */
+const TICK_MS = 1;
+/** A node that keeps its disk busy for this long is not waited for. */
+const DISK_WAIT_MS = 100;
+/** How long a step waits for something to happen. */
+export const PATIENCE_MS = 10_000;
+/** Messages that are let go at the end must arrive before the contract says that faults are over. */
+const DEADLINE_MARGIN_MS = 200;
+
+/** Thrown when a step cannot be done. The message says why. */
+export class ImpossibleStep extends Error {
+  override readonly name = 'ImpossibleStep';
+}
+
+export interface SteeredClusterOptions {
+  readonly cluster: Cluster;
+  readonly control: ManualControl;
+  readonly rules: SteeringRules;
+  /** The time of the first fault, which is now unless the scenario has injected one. */
+  readonly faultsBeganMs: number;
+}
+
+export class SteeredCluster {
+  readonly cluster: Cluster;
+  readonly control: ManualControl;
+  readonly rules: SteeringRules;
+  readonly held: HeldMessages;
+  /** The ids of all nodes and clients. */
+  readonly names: readonly NodeId[];
+  readonly #deadlineMs: number;
+  #outputCount = 0;
+
+  constructor({ cluster, control, rules, faultsBeganMs }: SteeredClusterOptions) {
+    this.cluster = cluster;
+    this.control = control;
+    this.rules = rules;
+    this.held = new HeldMessages(cluster, rules);
+    this.names = [...cluster.nodes, ...cluster.clients];
+    this.#deadlineMs = faultsBeganMs + rules.faultWindowMs - DEADLINE_MARGIN_MS;
+    cluster.onEmit(() => void this.#outputCount++);
+    control.intercept(this.held);
+    if (rules.hasIndependentClocks) for (const node of this.names) control.stopClock(node);
+  }
+
+  isRunning(node: NodeId): boolean {
+    return this.cluster.isUp(node) && !this.cluster.isPaused(node);
+  }
+
+  /** The `role` in the node's `inspect()`, if it shows one. */
+  roleOf(node: NodeId): string | undefined {
+    const { role } = Object(this.rules.mayInspect(node) ? this.cluster.inspect(node) : undefined);
+    return typeof role === 'string' ? role : undefined;
+  }
+
+  /** Why a node cannot do something now; undefined if it can. */
+  nodeObstacle(action: NodeAction | 'act', node: NodeId): string | undefined {
+    const { cluster, rules } = this;
+    if (action === 'restart') return cluster.isUp(node) ? `${node} is up` : undefined;
+    if (action === 'resume') return cluster.isPaused(node) ? undefined : `${node} is not paused`;
+    if (action !== 'act' && !rules.allowsFault(action, node))
+      return `the contract of this part allows no ${action} of ${node}`;
+    if (!cluster.isUp(node)) return `${node} is down`;
+    const needsRunning = action === 'act' || action === 'pause';
+    return needsRunning && cluster.isPaused(node) ? `${node} is paused` : undefined;
+  }
+
+  /** Why something cannot be done with a message now; undefined if it can. */
+  messageObstacle(action: MessageAction, { wire }: InterceptedMessage): string | undefined {
+    if (action === 'deliver') {
+      const isCut = this.control.isCut(wire);
+      return isCut ? `the link to ${wire.to} is cut` : this.nodeObstacle('act', wire.to);
+    }
+    const fault = action === 'drop' ? 'loss' : 'duplication';
+    if (this.rules.allowsMessageFault(fault, wire)) return undefined;
+    return `the contract of this part allows no ${fault} of this message`;
+  }
+
+  /** The oldest message that matches and can be delivered now. */
+  nextDeliverable(matches: (message: InterceptedMessage) => boolean) {
+    return this.held.waiting.find(
+      (message) => matches(message) && this.messageObstacle('deliver', message) === undefined,
+    );
+  }
+
+  deliver(message: InterceptedMessage): void {
+    this.held.remove(message);
+    this.pass(TICK_MS);
+    message.arrive();
+    this.#awaitDisks();
+  }
+
+  drop(message: InterceptedMessage): void {
+    this.held.remove(message);
+    message.lose('dropped');
+  }
+
+  /** Ends a step, so that no operation of the next one is concurrent with what it has completed. */
+  settle(): void {
+    this.#awaitDisks();
+    this.pass(TICK_MS);
+  }
+
+  #awaitDisks(): void {
+    this.pass(0);
+    this.pass(DISK_WAIT_MS, () => this.control.areDisksIdle);
+  }
+
+  /**
+   * Advances the time of the cluster by `ms`, or until a condition holds. Returns whether it does.
+   * @throws {ImpossibleStep} when the contract promises that all faults are over by then
+   */
+  pass(ms: number, until: () => boolean = () => false): boolean {
+    const leftMs = Math.max(0, this.#deadlineMs - this.cluster.nowMs);
+    if (this.cluster.runUntil(until, Math.min(ms, leftMs))) return true;
+    if (ms <= leftMs) return false;
+    const window = seconds(this.rules.faultWindowMs);
+    throw new ImpossibleStep(`the contract promises that all faults are over within ${window}`);
+  }
+
+  /** Runs `use` while the clocks of these nodes follow the cluster. Shared clocks always do. */
+  withClocksOf<T>(nodes: readonly NodeId[], use: () => T): T {
+    if (!this.rules.hasIndependentClocks) return use();
+    for (const node of nodes) this.control.startClock(node);
+    const result = use();
+    for (const node of nodes) this.control.stopClock(node);
+    return result;
+  }
+
+  /** Lets time pass on these nodes until anybody does something. Returns false if nobody does. */
+  awaitActivity(nodes: readonly NodeId[]): boolean {
+    const fingerprint = () =>
+      [
+        this.cluster.count('messages'),
+        this.#outputCount,
+        this.control.pendingRequestCount,
+        ...nodes.map((node) => this.roleOf(node)),
+      ].join();
+    const before = fingerprint();
+    return this.withClocksOf(nodes, () => this.pass(PATIENCE_MS, () => fingerprint() !== before));
+  }
+
+  /** Like {@link pass}, but all clocks run, and the network delivers as usual. */
+  runFreely(ms: number, until?: () => boolean): boolean {
+    this.control.intercept(undefined);
+    this.held.release();
+    const holds = this.withClocksOf(this.names, () => this.pass(ms, until));
+    this.control.intercept(this.held);
+    return holds;
+  }
+
+  /** Ends the steering, and all faults that it can have left. */
+  release(): void {
+    const { cluster, control, names } = this;
+    control.intercept(undefined);
+    if (this.rules.hasIndependentClocks) for (const node of names) control.startClock(node);
+    if (names.some((from) => names.some((to) => control.isCut({ from, to })))) cluster.heal();
+    for (const node of names) {
+      cluster.resume(node);
+      cluster.restart(node);
+    }
+    this.held.release();
+  }
+}

@@ -1,0 +1,76 @@
+/** What a page or a terminal shows of a steered run, and what it can offer next. Plain data. */
+import type {
+  MessageAction,
+  MessageAddress,
+  NodeAction,
+  SteeringScript,
+} from '../lab/steering-script.ts';
+import type { NodeId } from '../node.ts';
+import type { Finding } from '../results/report.ts';
+
+export interface SteeringView {
+  /** The script that was run. Its steps now say which changes of role they have caused. */
+  readonly script: SteeringScript;
+  /** How many of its steps were begun. A broken rule or a refusal ends the run early. */
+  readonly stepsBegun: number;
+  readonly outcome: Outcome;
+  readonly nowMs: number;
+  readonly hasIndependentClocks: boolean;
+  readonly nodes: readonly NodeView[];
+  /** The waiting messages, oldest first. */
+  readonly messages: readonly MessageView[];
+  readonly operations: readonly OperationView[];
+  readonly goals: readonly GoalView[];
+  /** What the last step has caused, without single messages, timers and disk operations. */
+  readonly effects: readonly string[];
+}
+
+export type Outcome =
+  /** No rule is broken, and the next step can be chosen. */
+  | { readonly kind: 'open' }
+  /** The run has been finished, and has broken no rule. */
+  | { readonly kind: 'passed' }
+  | { readonly kind: 'failed'; readonly finding: Finding }
+  /** The last step that was begun could not be done. */
+  | { readonly kind: 'refused'; readonly reason: string }
+  | { readonly kind: 'undecided'; readonly reason: string };
+
+export interface NodeView {
+  readonly id: NodeId;
+  readonly status: 'up' | 'paused' | 'down';
+  /** The fields of its `inspect()`, as text. */
+  readonly state: readonly (readonly [field: string, value: string])[];
+  /** The time until its next timer or RPC timeout. */
+  readonly nextTimerMs?: number | undefined;
+  /** The nodes that it cannot send to. */
+  readonly cutFrom: readonly NodeId[];
+  readonly actions: readonly (NodeAction | 'timer' | 'cut')[];
+}
+
+export interface MessageView {
+  readonly address: MessageAddress;
+  /** The method and the direction: `append reply`. */
+  readonly name: string;
+  /** The lab's summary of the body, or else the beginning of its JSON. */
+  readonly summary: string;
+  readonly isCopy: boolean;
+  readonly actions: readonly MessageAction[];
+  /** Why it cannot be delivered now. */
+  readonly obstacle?: string | undefined;
+}
+
+export interface OperationView {
+  readonly name: string;
+  /** The nodes on which it can begin. Absent if the workload chooses. */
+  readonly nodes?: readonly NodeId[] | undefined;
+  /** The values of each input. The first is the default. */
+  readonly inputs: Readonly<Record<string, readonly unknown[]>>;
+}
+
+export interface GoalView {
+  readonly name: string;
+  readonly text: string;
+  /** The nodes that can pursue it. Absent for a goal of the whole cluster. */
+  readonly nodes?: readonly NodeId[] | undefined;
+  readonly partners: readonly NodeId[];
+}

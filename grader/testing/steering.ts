@@ -1,0 +1,59 @@
+/** Scripts for the tests and the benchmark of steering. */
+import type { SteeringStep } from '../lab/steering-script.ts';
+import type { Draw } from '../sim/prng.ts';
+import type { SteeringView } from '../steering/view.ts';
+
+const reach = (goal: string, node: string, ...partners: string[]): SteeringStep => ({
+  do: 'reach',
+  goal,
+  node,
+  with: partners,
+});
+const propose = (node: string): SteeringStep => ({ do: 'begin', operation: 'propose', node });
+
+/** Figure 8 of the Raft paper, from (a) to (d), on five nodes. */
+export const FIGURE_8: readonly SteeringStep[] = [
+  reach('elect', 'n1', 'n2', 'n3'),
+  reach('replicate', 'n1', 'n2', 'n3', 'n4', 'n5'),
+  propose('n1'),
+  reach('replicate', 'n1', 'n2'),
+  { do: 'crash', node: 'n1' },
+  reach('elect', 'n5', 'n3', 'n4'),
+  propose('n5'),
+  { do: 'crash', node: 'n5' },
+  { do: 'restart', node: 'n1' },
+  reach('elect', 'n1', 'n2', 'n3'),
+  reach('replicate', 'n1', 'n3'),
+  reach('heartbeat', 'n1', 'n2'),
+  { do: 'crash', node: 'n1' },
+  { do: 'restart', node: 'n5' },
+  reach('elect', 'n5', 'n2', 'n4'),
+  reach('replicate', 'n5', 'n2', 'n3', 'n4'),
+];
+
+/** Draws one of the steps that a view offers. Each group of steps is equally likely. */
+export function drawStep(view: SteeringView, draw: Draw): SteeringStep {
+  const some = (nodes: readonly string[]) => nodes.filter(() => draw.chance(0.6));
+  const messages = view.messages.flatMap(({ address, actions }) =>
+    actions.map((action): SteeringStep => ({ do: action, ...address })),
+  );
+  const operations = view.operations.map(({ name, nodes, inputs }): SteeringStep => {
+    const input = Object.entries(inputs).map(([key, values]) => [key, draw.pick(values)]);
+    const node = nodes && draw.pick(nodes);
+    return { do: 'begin', operation: name, node, input: Object.fromEntries(input) };
+  });
+  const groups: readonly (readonly SteeringStep[])[] = [
+    messages,
+    messages,
+    operations,
+    operations,
+    view.nodes.flatMap(({ id, actions }) => actions.map((action) => ({ do: action, node: id }))),
+    view.goals.map(({ name, nodes, partners }) => {
+      const node = nodes && draw.pick(nodes);
+      return { do: 'reach', goal: name, node, with: some(partners).filter((id) => id !== node) };
+    }),
+    [{ do: 'exchange' }, { do: 'exchange', among: some(view.nodes.map(({ id }) => id)) }],
+    [{ do: 'wait' }, { do: 'wait', ms: 1000 }, { do: 'run', ms: 100 }, { do: 'heal' }],
+  ];
+  return draw.pick(draw.pick(groups.filter((group) => group.length > 0)));
+}

@@ -1,0 +1,66 @@
+/** The goals of `lab steer` for the labs that run Raft. */
+import type { Cluster, ClusterGoal, GoalAttempt, NodeGoal, WireMessage } from 'faultlab';
+
+/** What the goals read of `inspect()`. */
+interface RaftState {
+  readonly role?: string;
+  readonly term?: number;
+  readonly lastLogIndex?: number;
+}
+
+/** What the goals read of AppendEntries and of its reply. */
+interface Append {
+  readonly term?: number;
+  readonly prevLogIndex?: number;
+  readonly entries?: readonly unknown[];
+  readonly success?: boolean;
+}
+
+const stateOf = (cluster: Cluster, node: string): RaftState => Object(cluster.inspect(node));
+const asAppend = (body: unknown): Append => Object(body);
+const entryCountOf = ({ args }: WireMessage) => asAppend(args).entries?.length ?? 0;
+
+/** Whether the node leads, and each partner has confirmed its log at least up to `index`. */
+function isConfirmed(cluster: Cluster, attempt: GoalAttempt, index: number): boolean {
+  const { role, term } = stateOf(cluster, attempt.node);
+  const confirmations = attempt.delivered.filter((message) => {
+    const { term: sentIn, prevLogIndex = 0 } = asAppend(message.args);
+    const isAccepted = message.method === 'appendEntries' && asAppend(message.body).success;
+    return isAccepted && sentIn === term && prevLogIndex + entryCountOf(message) >= index;
+  });
+  const hasConfirmed = (partner: string) => confirmations.some(({ from }) => from === partner);
+  return role === 'leader' && attempt.partners.every(hasConfirmed);
+}
+
+/** `kinds` are the kinds of nodes that run Raft, and `logParts` the parts that have a log. */
+export function raftGoals(kinds: readonly string[], logParts?: readonly string[]) {
+  const leader: ClusterGoal = {
+    text: 'there is a leader',
+    isReached: (cluster) => cluster.nodes.some((node) => stateOf(cluster, node).role === 'leader'),
+  };
+  const goalsOfNodes: Record<string, NodeGoal> = {
+    elect: {
+      text: 'is elected by',
+      of: kinds,
+      // A leader that has been deposed does not know it, but a partner with a later term does.
+      isReached(cluster, { node, partners }) {
+        const { role, term } = stateOf(cluster, node);
+        return role === 'leader' && partners.every((each) => stateOf(cluster, each).term === term);
+      },
+    },
+    replicate: {
+      text: 'replicates its log to',
+      of: kinds,
+      parts: logParts,
+      isReached: (cluster, attempt) =>
+        isConfirmed(cluster, attempt, stateOf(cluster, attempt.node).lastLogIndex ?? 0),
+    },
+    heartbeat: {
+      text: 'exchanges only a heartbeat with',
+      of: kinds,
+      holdsBack: (message) => entryCountOf(message) > 0,
+      isReached: (cluster, attempt) => isConfirmed(cluster, attempt, 0),
+    },
+  };
+  return { leader, ...goalsOfNodes };
+}

@@ -1,0 +1,20 @@
+/** What `lab steer kv-raft` offers. No clock can be trusted, so each node has its own time. */
+import type { Steering, SteeringOperation } from 'faultlab';
+import { raftGoals } from '../../kit/raft-goals.ts';
+import type { KvInput, SwarmKind } from './envelope.ts';
+
+const single = (kind: SwarmKind): SteeringOperation => ({
+  of: ['c'],
+  input: { kinds: [kind], count: 1, keyCount: 1 } satisfies KvInput,
+});
+
+export const steering: Steering = {
+  clocks: 'independent',
+  operations: {
+    get: single('get'),
+    put: single('put'),
+    append: single('append'),
+    cas: single('cas'),
+  },
+  goals: raftGoals(['n']),
+};

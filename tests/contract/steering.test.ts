@@ -1,0 +1,86 @@
+/** Steering on the labs of the course: it finds the bug of Figure 8, and accuses no correct program. */
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { course } from '../../grader/lab/catalog.ts';
+import { asSimulated, isSimulated, type SimulatedLab } from '../../grader/lab/lab.ts';
+import { loadLab } from '../../grader/lab/load.ts';
+import type { Mutant } from '../../grader/lab/mutant.ts';
+import type { SteeringScript } from '../../grader/lab/steering-script.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
+import { openSession } from '../../grader/runners/simulation/open.ts';
+import { SeededRandom } from '../../grader/sim/prng.ts';
+import { historyOf } from '../../grader/steering/history.ts';
+import { goTo, takeStep } from '../../grader/steering/navigation.ts';
+import { savedScenario } from '../../grader/steering/saved.ts';
+import { setupsOf } from '../../grader/steering/setups.ts';
+import { steer } from '../../grader/steering/steer.ts';
+import { drawStep, FIGURE_8 } from '../../grader/testing/steering.ts';
+
+const LONG = { tags: ['long'], timeout: 600_000 };
+const WALK_STEPS = 12;
+
+type Edits = Mutant['edit'];
+
+async function openReference(lab: SimulatedLab, edits: Edits = []) {
+  const uses = Object.fromEntries((lab.uses ?? []).map((slug) => [slug, solutionFolder(slug)]));
+  const session = await openSession(lab, solutionFolder(lab.slug), { uses, edits });
+  onTestFinished(() => session.close());
+  return session;
+}
+
+describe('Figure 8, saved as a scenario', LONG, () => {
+  const raft = course.find(({ slug }) => slug === 'raft');
+
+  async function resultOn(edits: Edits, seed = 1) {
+    const lab = asSimulated(await loadLab('raft'));
+    const basedOn = setupsOf(lab).find(({ part }) => part === 'C')?.scenario.id ?? '';
+    const scenario = savedScenario(lab, basedOn, { title: '', basedOn, nodes: 5, steps: FIGURE_8 });
+    return (await (await openReference(lab, edits)).run(scenario, seed)).result;
+  }
+
+  test.each([1, 2, 3])(
+    'passes on the reference, and catches the bug, with seed %i',
+    async (seed) => {
+      expect(FIGURE_8.length).toBeLessThanOrEqual(25);
+      expect((await resultOn([], seed)).verdict).toBe('passed');
+      const mutant = (await raft?.mutants())?.find(
+        ({ name }) => name === 'commits-old-term-entries',
+      );
+      const { finding } = await resultOn(mutant?.edit ?? [], seed);
+      expect(finding?.ruleId).toBe('old-term-committed');
+    },
+  );
+
+  test('accuses no variant, and is undecided only where a step is impossible', async () => {
+    const unfinished: Record<string, string | undefined> = {};
+    for (const { name, edit } of (await raft?.variants()) ?? []) {
+      const { verdict, finding, undecided } = await resultOn(edit);
+      expect(finding, name).toBeUndefined();
+      if (verdict !== 'passed') unfinished[name] = undecided;
+    }
+    expect(unfinished).toMatchInlineSnapshot(`
+      {
+        "batches-for-5-ms": "step 15 (n5 is elected by n2, n4) cannot be done: it has not happened after 10.000 s of trying",
+        "one-call-at-a-time": "step 12 (n1 exchanges only a heartbeat with n2) cannot be done: it has not happened after 10.000 s of trying",
+      }
+    `);
+  });
+});
+
+describe('random steps never accuse the reference', LONG, () => {
+  test.for(course)('$slug', async ({ load }, { skip }) => {
+    const lab = await load();
+    if (!isSimulated(lab) || setupsOf(lab).length === 0) return skip('it cannot be steered');
+    const session = await openReference(lab);
+    const play = (script: SteeringScript) => steer(session, script, [lab]);
+    for (const [i, { scenario, sizes }] of setupsOf(lab).entries()) {
+      const draw = new SeededRandom(i);
+      const script = { basedOn: scenario.id, nodes: sizes[0], steps: [] };
+      let state = await goTo(play, script, historyOf([]));
+      for (let count = 0; count < WALK_STEPS; count++)
+        state = await takeStep(play, state, drawStep(state.frame.view, draw));
+      const { view } = (await takeStep(play, state, { do: 'finish' })).frame;
+      expect(view.outcome, JSON.stringify(view.script)).toEqual({ kind: 'passed' });
+      expect(view.stepsBegun).toBeGreaterThan(2);
+    }
+  });
+});
