@@ -63,7 +63,7 @@ class Log<State> {
   }
 }
 
-export class LogPicture<State> implements StatePicture {
+export class LogPicture<State> implements StatePicture<Grid> {
   readonly #protocol: LogProtocol<State>;
   readonly #logs = new Map<string, Log<State>>();
 

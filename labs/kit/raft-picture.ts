@@ -1,5 +1,5 @@
 /** The logs of Raft, for the labs that run it. */
-import type { StatePicture } from 'faultlab';
+import type { Grid, StatePicture } from 'faultlab';
 import { LogPicture } from './log-picture.ts';
 
 /** What `inspect()` returns. A state machine on Raft shows `applied` in place of `commitIndex`. */
@@ -22,7 +22,7 @@ interface RaftArgs {
   readonly term: number;
 }
 
-export const raftPicture = (): StatePicture =>
+export const raftPicture = (): StatePicture<Grid> =>
   new LogPicture<RaftState>({
     termName: 'term',
     leaderRole: 'leader',

@@ -1,0 +1,140 @@
+/** The contract of the lab, from which the handout's list of rules is generated. */
+import type { Connectivity, SimulatedClause } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import { LAG_MAX } from '../contract.ts';
+import { isQuorum, isSame } from './configurations.ts';
+import { LATEST_MESSAGE_MS } from './envelope.ts';
+import { PROGRESS_MS, REMOVAL_MS, SNAPSHOT_MS, TRANSFER_MS } from './limits.ts';
+import { observedOf } from './observed.ts';
+import { operatorOf } from './operator.ts';
+import { expectStableLeader } from './stability.ts';
+import type { RaftCluster, RaftContract } from './types.ts';
+
+const CHANGES = 'When a leader appends a configuration';
+const CONNECTED = 'While a quorum is connected';
+const CALM = 'While all servers are connected, and no change is under way';
+const PROGRESS = `${PROGRESS_MS / 1000} s`;
+
+export const clauses: readonly SimulatedClause<RaftContract>[] = [
+  { id: 'well-formed', text: 'States, messages and outputs have the fields of `contract.ts`.' },
+  {
+    id: 'latest-configuration',
+    text: 'A server acts on the last configuration in its log, committed or not. That also holds when entries are replaced, after a snapshot and after a restart.',
+  },
+  {
+    id: 'leader-without-quorum',
+    text: 'A candidate wins only with the votes of a quorum of its configuration, and a term has one leader.',
+    rules: ['leader-without-quorum', 'election-safety'],
+  },
+  { id: 'learner-campaigns', text: 'A server that has never been a voter asks for no vote.' },
+  {
+    id: 'commit-without-quorum',
+    text: 'An entry is committed only when a quorum of the leader’s configuration has confirmed it or a later one, of the leader’s term.',
+  },
+  {
+    id: 'agreement',
+    text: 'All servers apply the same entries, configurations included, in order and without gaps.',
+    rules: ['agreement', 'in-order'],
+  },
+  {
+    id: 'wrong-snapshot',
+    text: `A snapshot has the last configuration up to its index. A server that restarts ${SNAPSHOT_MS} ms or more after it has taken or received one restores it.`,
+    rules: ['wrong-snapshot', 'snapshot-lost'],
+  },
+  {
+    id: 'wrong-answer',
+    text: 'Only a leader accepts a change, or a transfer to another voter. An accepted change is in its log, and a refused one is not.',
+  },
+  { id: 'one-change-at-a-time', when: CHANGES, text: 'The configuration before it is committed.' },
+  {
+    id: 'unsafe-step',
+    when: CHANGES,
+    text: 'It adds or removes at most one voter, enters joint consensus from the present voters, or leaves it for the new ones.',
+  },
+  {
+    id: 'change-before-own-entry',
+    when: CHANGES,
+    text: 'If it adds or removes a voter without joint consensus, an entry of the leader’s term is committed.',
+  },
+  {
+    id: 'promoted-too-early',
+    when: CHANGES,
+    text: `Each new voter is a learner that has confirmed entries to this leader, and lacks at most ${LAG_MAX} of the committed ones.`,
+  },
+  {
+    id: 'progress',
+    when: CONNECTED,
+    text: `Within ${PROGRESS} each, there is a leader, a new command is committed, and all connected members have applied it.`,
+    rules: ['no-leader', 'no-commit', 'member-behind'],
+    whileFaulty: expectProgressUnderFaults,
+    afterRecovery: expectRecovery,
+  },
+  {
+    id: 'changes-end',
+    when: CONNECTED,
+    text: `Within ${PROGRESS} each, a leader accepts a change whose new voters are connected learners, and that change is finished. Neither needs a command, nor the same leader.`,
+    rules: ['change-refused', 'change-unfinished'],
+    afterRecovery: expectAnotherChange,
+  },
+  {
+    id: 'removal',
+    when: CALM,
+    text: `Within ${REMOVAL_MS / 1000} s, a leader that is no voter has stepped down, and servers that are no members get no more entries or heartbeats.`,
+    rules: ['removed-leader-stays', 'outsider-served'],
+  },
+  {
+    id: 'disturbed',
+    when: CALM,
+    text: 'The leader stays, whatever removed servers do, and whichever messages of earlier terms arrive.',
+    afterRecovery: (cluster) => void expectStableLeader(cluster, 1500),
+  },
+  {
+    id: 'transfer-fails',
+    when: CALM,
+    text: `A leader accepts a transfer to another voter. That one is the next leader, within ${TRANSFER_MS / 1000} s, although commands keep coming or it has up to 100 entries to catch up on.`,
+  },
+];
+
+/**
+ * While a server holds a configuration that is not committed, even a correct cluster can depend on
+ * that server. So this checks only a quorum on which all agree, and which nobody else can disturb.
+ */
+function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): void {
+  const operator = operatorOf(cluster);
+  const { entries, states } = observedOf(cluster);
+  operator.isSettling = true;
+  cluster.run(LATEST_MESSAGE_MS);
+  const isUndecided = [...states.values()].some(({ lastLogIndex, lastLogTerm, configuration }) => {
+    const latest = entries.latestAt(lastLogIndex, lastLogTerm);
+    const isApplied = latest && latest.index <= entries.committed.index;
+    return !isApplied && !isSame(configuration, operator.committed);
+  });
+  const componentOf = (node: string) =>
+    links.running.filter((other) => other === node || links.areConnected(node, other));
+  const isUndisturbed = (nodes: readonly string[]) =>
+    nodes.every(
+      (node) =>
+        componentOf(node).length === nodes.length &&
+        without(links.running, ...nodes).every((other) => !links.reaches(other, node)),
+    );
+  const quorum = links.running
+    .map(componentOf)
+    .find((nodes) => isUndisturbed(nodes) && isQuorum(operator.committed, nodes));
+  if (!isUndecided && quorum !== undefined) operator.commit(quorum);
+}
+
+function expectRecovery(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  operator.isSettling = true;
+  cluster.run(LATEST_MESSAGE_MS);
+  operator.awaitStable();
+  operator.commit();
+}
+
+/** Adds or removes a learner, which shows that no fault has left a change pending for ever. */
+function expectAnotherChange(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const { voters, learners } = operator.committed;
+  const others = without(cluster.nodes, ...voters);
+  if (others.length > 0) operator.change({ voters, learners: learners.length > 0 ? [] : others });
+}

@@ -1,0 +1,107 @@
+/** The conditions under which a leader may append a configuration. */
+import type { Failure, InvariantContext, NodeId } from 'faultlab';
+import {
+  type Configuration,
+  LAG_MAX,
+  type LogIndex,
+  type RaftState,
+  type Term,
+} from '../../contract.ts';
+import {
+  differenceOf,
+  formatConfiguration,
+  isJoint,
+  isSameSet,
+  isVoter,
+} from '../configurations.ts';
+import { observedOf } from '../observed.ts';
+
+/** What the grader knows of one term's leader. */
+export interface Leadership {
+  readonly leader: NodeId;
+  readonly term: Term;
+  /** The index of the first entry of this term. */
+  readonly firstIndex: LogIndex;
+  /** The index of its latest configuration, or a lower one if it was appended with other entries. */
+  configurationIndex: LogIndex;
+  /** How far each server has confirmed this leader's log. The leader has an entry too. */
+  readonly matchIndex: Map<NodeId, LogIndex>;
+}
+
+interface Change {
+  readonly before: RaftState;
+  readonly next: Configuration;
+}
+
+/** `reason` continues the sentence that describes the change. */
+type Violation = Pick<Failure, 'ruleId' | 'rule' | 'lookAt'> & { readonly reason: string };
+
+function quorumsOverlap(current: Configuration, next: Configuration): boolean {
+  if (isJoint(current)) return !isJoint(next) && isSameSet(next.voters, current.voters);
+  if (isJoint(next)) return isSameSet(next.oldVoters, current.voters);
+  return differenceOf(current.voters, next.voters).length <= 1;
+}
+
+function orderViolation(
+  { configurationIndex, firstIndex }: Leadership,
+  { before: { configuration: current }, next }: Change,
+  commitIndex: LogIndex,
+): Violation | undefined {
+  if (configurationIndex > commitIndex)
+    return {
+      ruleId: 'one-change-at-a-time',
+      rule: 'A leader appends a configuration only when the last one is committed (thesis §4.1)',
+      reason: `that one, at index ${configurationIndex}, is not committed`,
+      lookAt: 'how does a leader know that a change is under way, even one of an earlier leader?',
+    };
+  if (!quorumsOverlap(current, next))
+    return {
+      ruleId: 'unsafe-step',
+      rule: 'One step adds or removes one voter, enters joint consensus, or leaves it for its new voters (thesis §4.1, §4.3)',
+      reason: 'this is none of these steps',
+      lookAt: 'can a quorum of the one and a quorum of the other have no server in common?',
+    };
+  const isSingleStep =
+    !isJoint(current) && !isJoint(next) && !isSameSet(current.voters, next.voters);
+  if (!isSingleStep || commitIndex >= firstIndex) return undefined;
+  return {
+    ruleId: 'change-before-own-entry',
+    rule: 'A leader adds or removes a voter in one step only when an entry of its own term is committed (handout, Part B)',
+    reason: 'no entry of its term is committed yet',
+    lookAt: 'which change might an earlier leader have begun, of which this one knows nothing?',
+  };
+}
+
+function promotionViolation({ matchIndex }: Leadership, { before, next }: Change) {
+  const { configuration, commitIndex } = before;
+  const problemOf = (node: NodeId) => {
+    const match = matchIndex.get(node);
+    if (!configuration.learners.includes(node)) return `${node} was no learner`;
+    if (match === undefined) return `${node} has confirmed nothing to this leader`;
+    const isLagging = match < commitIndex - LAG_MAX;
+    return isLagging ? `${node} has confirmed index ${match}, and ${commitIndex} is committed` : [];
+  };
+  const [reason] = next.voters.filter((node) => !isVoter(configuration, node)).flatMap(problemOf);
+  if (reason === undefined) return undefined;
+  return {
+    ruleId: 'promoted-too-early',
+    rule: `Only a learner that lacks at most ${LAG_MAX} committed entries becomes a voter (thesis §4.2.1)`,
+    reason,
+    lookAt: 'what does the leader know of the log of each new voter?',
+  };
+}
+
+export function checkChange(
+  leadership: Leadership,
+  change: Change,
+  context: InvariantContext,
+): void {
+  const violation =
+    orderViolation(leadership, change, observedOf(context).provenCommitIndex) ??
+    promotionViolation(leadership, change);
+  if (violation === undefined) return;
+  const { reason, ...failure } = violation;
+  const [next, current] = [change.next, change.before.configuration].map(formatConfiguration);
+  const evidence = `${leadership.leader}, leader of term ${leadership.term}, appends ${next} after ${current}; ${reason}`;
+  context.fail({ kind: 'safety', ...failure, evidence });
+}

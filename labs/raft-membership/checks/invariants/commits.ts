@@ -1,0 +1,122 @@
+/**
+ * Follows each leader, and proves from the replies of its followers how far it may have committed. No
+ * server may be ahead of that proof. A change of the configuration is judged at the same time, as it
+ * depends on what was committed before it, and decides who counts after it.
+ */
+import { type InvariantContext, type NodeId, sortNodes } from 'faultlab';
+import type { Configuration, LogIndex, RaftState, Term } from '../../contract.ts';
+import { formatConfiguration, isQuorum, isSame } from '../configurations.ts';
+import { observedOf } from '../observed.ts';
+import type { RaftInvariant, RaftMessage } from '../types.ts';
+import { checkChange, type Leadership } from './changes.ts';
+
+/** The last index that a reply confirms, and the term of the leader that has sent it. */
+function confirmedBy(m: RaftMessage): { term: Term; index: LogIndex } | undefined {
+  if (m.kind !== 'reply') return undefined;
+  if (m.method === 'appendEntries' && m.body.success)
+    return { term: m.args.term, index: m.args.prevLogIndex + m.args.entries.length };
+  if (m.method === 'installSnapshot' && m.body.term === m.args.term)
+    return { term: m.args.term, index: m.args.lastIncludedIndex };
+  return undefined;
+}
+
+const holdersOf = ({ matchIndex }: Leadership, index: LogIndex) =>
+  [...matchIndex].filter(([, match]) => match >= index).map(([node]) => node);
+
+/** Counting commits only an entry of the leader's own term (Raft §5.4.2). */
+function prove(leadership: Leadership, configuration: Configuration, context: InvariantContext) {
+  const observed = observedOf(context);
+  for (const index of leadership.matchIndex.values()) {
+    if (index <= observed.provenCommitIndex || index < leadership.firstIndex) continue;
+    if (isQuorum(configuration, holdersOf(leadership, index))) observed.provenCommitIndex = index;
+  }
+}
+
+function advance(
+  leadership: Leadership,
+  { before, after }: { readonly before: RaftState; readonly after: RaftState },
+  context: InvariantContext,
+): void {
+  const hasAppended =
+    after.lastLogTerm === leadership.term && after.lastLogIndex > before.lastLogIndex;
+  if (hasAppended) leadership.matchIndex.set(leadership.leader, after.lastLogIndex);
+  prove(leadership, before.configuration, context);
+  if (!hasAppended || isSame(before.configuration, after.configuration)) return;
+  // A leader that has committed without a quorum is blamed for that, not for what it does next.
+  const { configurationIndex } = leadership;
+  if (
+    observedOf(context).provenCommitIndex < configurationIndex &&
+    after.commitIndex >= configurationIndex
+  )
+    return;
+  checkChange(leadership, { before, next: after.configuration }, context);
+  leadership.configurationIndex = before.lastLogIndex + 1;
+  prove(leadership, after.configuration, context);
+}
+
+function checkCommit(
+  node: NodeId,
+  { commitIndex, configuration }: RaftState,
+  leadership: Leadership | undefined,
+  context: InvariantContext,
+): void {
+  const { provenCommitIndex, appliedIndex } = observedOf(context);
+  const index = Math.max(commitIndex, appliedIndex.get(node) ?? 0);
+  if (index <= provenCommitIndex) return;
+  const holders = leadership ? holdersOf(leadership, index) : [];
+  let reason = `no leader has had a quorum beyond index ${provenCommitIndex}`;
+  if (leadership !== undefined)
+    reason =
+      index < leadership.firstIndex
+        ? 'that entry is of an earlier term, and no later one has a quorum'
+        : `it is on ${sortNodes(holders)}, which are no quorum of ${formatConfiguration(configuration)}`;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'commit-without-quorum',
+    rule: 'An entry is committed by a quorum of the leader’s latest configuration (thesis §4.1, §4.3)',
+    evidence: `${node} has committed index ${index}; ${reason}`,
+    lookAt: 'whose copies count, the leader’s own included, and in how many majorities?',
+  });
+}
+
+export function commits(): RaftInvariant {
+  const states = new Map<NodeId, RaftState>();
+  const leaderships = new Map<Term, Leadership>();
+  return {
+    name: 'commits',
+    onCrash: (node) => void states.delete(node),
+    onSend(m) {
+      const confirmed = confirmedBy(m);
+      const matchIndex = confirmed && leaderships.get(confirmed.term)?.matchIndex;
+      matchIndex?.set(m.from, Math.max(matchIndex.get(m.from) ?? 0, confirmed?.index ?? 0));
+    },
+    onState(node, after, context) {
+      if (after === undefined) return;
+      const before = states.get(node) ?? after;
+      states.set(node, after);
+      if (after.role === 'leader' && !leaderships.has(after.term)) {
+        const latest = observedOf(context).entries.latestAt(
+          before.lastLogIndex,
+          before.lastLogTerm,
+        );
+        leaderships.set(after.term, {
+          leader: node,
+          term: after.term,
+          firstIndex: before.lastLogIndex + 1,
+          configurationIndex: latest?.index ?? 0,
+          matchIndex: new Map(),
+        });
+      }
+      // A removed leader commits and steps down in one event.
+      const leading = [after, before].find(({ role }) => role === 'leader');
+      const leadership = leading && leaderships.get(leading.term);
+      if (leadership !== undefined) advance(leadership, { before, after }, context);
+      checkCommit(
+        node,
+        before.role === 'leader' ? { ...before, commitIndex: after.commitIndex } : after,
+        leadership,
+        context,
+      );
+    },
+  };
+}

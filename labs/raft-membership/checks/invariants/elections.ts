@@ -1,0 +1,59 @@
+/** Who may campaign, and with whose votes a candidate wins. */
+import { type NodeId, sortNodes } from 'faultlab';
+import type { Configuration } from '../../contract.ts';
+import { formatConfiguration, isQuorum } from '../configurations.ts';
+import { observedOf } from '../observed.ts';
+import type { RaftInvariant } from '../types.ts';
+
+export function elections(): RaftInvariant {
+  /** By term and candidate. */
+  const votes = new Map<string, NodeId[]>();
+  /** The configuration of each server before its present event, in which a winner may change it. */
+  const configurations = new Map<NodeId, Configuration>();
+  const everVoters = new Set<NodeId>();
+  return {
+    name: 'elections',
+    onSend({ kind, method, from }, context) {
+      if (kind !== 'request' || method !== 'requestVote' || everVoters.has(from)) return;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'learner-campaigns',
+        rule: 'A server that has never been a voter begins no election (thesis §4.2.1)',
+        evidence: `${from} asks for votes, and no configuration has had it as a voter`,
+        lookAt: 'what does a learner or a spare server do when its election timer fires?',
+      });
+    },
+    onDeliver(m) {
+      if (m.kind !== 'reply' || m.method !== 'requestVote' || !m.body.voteGranted) return;
+      const key = `${m.args.term} ${m.to}`;
+      votes.set(key, [...(votes.get(key) ?? []), m.from]);
+    },
+    onState(node, state, context) {
+      if (state === undefined) return;
+      const configuration = configurations.get(node) ?? state.configuration;
+      configurations.set(node, state.configuration);
+      for (const voter of state.configuration.voters) everVoters.add(voter);
+      const { leaders } = observedOf(context);
+      const earlier = leaders.get(state.term);
+      if (state.role !== 'leader' || earlier === node) return;
+      leaders.set(state.term, node);
+      const voters = [...new Set([node, ...(votes.get(`${state.term} ${node}`) ?? [])])];
+      if (!isQuorum(configuration, voters))
+        context.fail({
+          kind: 'safety',
+          ruleId: 'leader-without-quorum',
+          rule: 'A candidate wins with the votes of a quorum of its configuration (thesis §4.1, §4.3)',
+          evidence: `${node} leads term ${state.term} with the votes of ${sortNodes(voters)}, which are no quorum of ${formatConfiguration(configuration)}`,
+          lookAt: 'whose votes count, the candidate’s own included, and in how many majorities?',
+        });
+      if (earlier !== undefined)
+        context.fail({
+          kind: 'safety',
+          ruleId: 'election-safety',
+          rule: 'A term has at most one leader (Raft §5.2)',
+          evidence: `${earlier} and ${node} have both won term ${state.term}`,
+          lookAt: 'who has voted twice in this term?',
+        });
+    },
+  };
+}

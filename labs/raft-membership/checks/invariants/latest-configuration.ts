@@ -1,0 +1,34 @@
+/**
+ * §4.1: a server acts on the last configuration in its log. The invariants of elections and commits
+ * count by the configuration that a server reports, and this one ties that report to the messages.
+ */
+import { formatConfiguration, isSame } from '../configurations.ts';
+import { observedOf } from '../observed.ts';
+import type { RaftInvariant } from '../types.ts';
+
+export const latestConfiguration: RaftInvariant = {
+  name: 'latest configuration',
+  onSend(m, context) {
+    if (m.kind !== 'request') return;
+    const { entries, servedMs } = observedOf(context);
+    if (m.method === 'appendEntries') entries.addSent(m.body);
+    if (m.method === 'appendEntries' || m.method === 'installSnapshot')
+      servedMs.set(m.to, context.nowMs);
+  },
+  onState(node, state, context) {
+    if (state === undefined) return;
+    const { entries, states } = observedOf(context);
+    states.set(node, state);
+    const { lastLogIndex, lastLogTerm, configuration } = state;
+    const latest = entries.latestAt(lastLogIndex, lastLogTerm);
+    if (latest === undefined || isSame(latest.configuration, configuration)) return;
+    const place = latest.index === 0 ? 'the initial one' : `at index ${latest.index}`;
+    context.fail({
+      kind: 'safety',
+      ruleId: 'latest-configuration',
+      rule: 'A server acts on the last configuration in its log, committed or not (thesis §4.1)',
+      evidence: `${node} reports ${formatConfiguration(configuration)}; its log ends at ${lastLogIndex}/t${lastLogTerm}, and the last configuration in it is ${formatConfiguration(latest.configuration)}, ${place}`,
+      lookAt: 'in which ways can the log change, and does the configuration follow each of them?',
+    });
+  },
+};

@@ -1,0 +1,59 @@
+/** Steps that several scenarios share. */
+import type { NodeId } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import type { Configuration, Members } from '../contract.ts';
+import { operatorOf } from './operator.ts';
+import type { RaftCluster } from './types.ts';
+
+/** Seed counts for `lab test` and for grading. */
+export const SCRIPTED = { test: 4, grade: 20 };
+export const SWARM = { test: 40, grade: 200 };
+
+/** Longer than a few election timeouts, so that whatever can go wrong in a partition does. */
+export const PARTITION_MS = 2500;
+
+export const only = (voters: readonly NodeId[]): Members => ({ voters, learners: [] });
+
+/** Makes all spare servers learners. Returns the leader. */
+export function addSparesAsLearners(cluster: RaftCluster): NodeId {
+  const operator = operatorOf(cluster);
+  return operator.change({ voters: operator.founders, learners: operator.spares });
+}
+
+/** A voter other than the leader. */
+export const anyFollower = (cluster: RaftCluster, leader: NodeId) =>
+  cluster.draw.pick(without(operatorOf(cluster).committed.voters, leader));
+
+/** Cuts `side` off from all other servers. Returns those. */
+export function cutOff(cluster: RaftCluster, side: readonly NodeId[]): NodeId[] {
+  const others = without(cluster.nodes, ...side);
+  cluster.partition(side, others);
+  return others;
+}
+
+/** Until the next filter, all messages that carry such a configuration are lost. */
+export function loseConfigurations(
+  cluster: RaftCluster,
+  matches: (configuration: Configuration, to: NodeId) => boolean,
+): void {
+  cluster.filter((m) => {
+    if (m.kind !== 'request' || m.method !== 'appendEntries') return undefined;
+    const isLost = m.body.entries.some(
+      ({ configuration }) => configuration && matches(configuration, m.to),
+    );
+    return isLost ? 'drop' : undefined;
+  });
+}
+
+/** Runs until each of `nodes` acts on such a configuration, if that happens within a second. */
+export function awaitConfiguration(
+  cluster: RaftCluster,
+  nodes: readonly NodeId[],
+  matches: (configuration: Configuration) => boolean,
+): void {
+  const hasIt = (node: NodeId) => {
+    const state = cluster.inspect(node);
+    return state !== undefined && matches(state.configuration);
+  };
+  cluster.runUntil(() => nodes.every(hasIt), 1000);
+}

@@ -1,0 +1,44 @@
+/** Raft that changes its members: the definition of the lab. */
+import { defineLab } from 'faultlab';
+import { clauses } from './checks/clauses.ts';
+import { envelope } from './checks/envelope.ts';
+import { invariants } from './checks/invariants/index.ts';
+import { observedOf } from './checks/observed.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { legend, messageFormatters } from './feedback/format.ts';
+import { statePicture } from './feedback/picture.ts';
+import { explain } from './feedback/questions.ts';
+import { learners } from './scenarios/a-learners.ts';
+import { oneVoter } from './scenarios/b-one-voter.ts';
+import { jointConsensus } from './scenarios/c-joint-consensus.ts';
+import { snapshots } from './scenarios/d-snapshots.ts';
+import { transfer } from './scenarios/e-transfer.ts';
+import { hunts } from './scenarios/h-hunts.ts';
+
+export default defineLab({
+  slug: 'raft-membership',
+  title: 'Raft with changing members',
+  summary: 'Add, replace and remove servers while Raft runs, and hand over its leadership.',
+  entry: 'raft.ts',
+  given: ['contract.ts'],
+  methods: ['start', 'propose', 'inspect', 'snapshot', 'changeMembers', 'transferLeadership'],
+  randomize: { names: ['n'], clocksApartMs: 60_000 },
+  hours: '10–16',
+  diagnose,
+  legend,
+  messageFormatters,
+  statePicture,
+  prepare: (cluster) => void observedOf(cluster, cluster.nodes),
+  clauses,
+  envelope,
+  invariants,
+  hunts,
+  explain,
+  parts: [
+    { id: 'A', title: 'Learners', scenarios: learners },
+    { id: 'B', title: 'One voter at a time', needs: ['A'], scenarios: oneVoter },
+    { id: 'C', title: 'Joint consensus', needs: ['B'], scenarios: jointConsensus },
+    { id: 'D', title: 'Snapshots', needs: ['C'], scenarios: snapshots },
+    { id: 'E', title: 'Transfer of leadership', needs: ['D'], scenarios: transfer },
+  ],
+});

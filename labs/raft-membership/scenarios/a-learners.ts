@@ -1,0 +1,108 @@
+/** Part A: the configuration is in the log, and learners come and go (§4.2.1). */
+import type { Scenario } from 'faultlab';
+import { powerFailure } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { operatorOf } from '../checks/operator.ts';
+import { expectStableLeader } from '../checks/stability.ts';
+import {
+  addSparesAsLearners,
+  anyFollower,
+  cutOff,
+  only,
+  PARTITION_MS,
+  SCRIPTED,
+} from '../checks/steps.ts';
+import type { RaftContract } from '../checks/types.ts';
+
+export const learners: readonly Scenario<RaftContract>[] = [
+  {
+    id: 'A1',
+    title: 'the founders elect a leader and commit, and the spare servers have no part in it',
+    points: 4,
+    nodes: 7,
+    seeds: SCRIPTED,
+    lookAt: 'where does your Raft use node.peers, and what should it use there now?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      const leader = expectStableLeader(cluster);
+      cluster.crash(leader);
+      cutOff(cluster, operator.spares);
+      operator.commit(operator.founders);
+    },
+  },
+  {
+    id: 'A2',
+    title: 'a learner gets the whole log, from this leader and from every later one',
+    points: 5,
+    nodes: 5,
+    seeds: SCRIPTED,
+    lookAt: 'when does a leader begin to send to a server, and how does the next one know of it?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      operator.commitMany(120);
+      const leader = operator.change({
+        voters: operator.founders,
+        learners: operator.spares.slice(0, 1),
+      });
+      cluster.crash(leader);
+      operator.commit();
+      cluster.restart(leader);
+      addSparesAsLearners(cluster);
+      powerFailure(cluster);
+      operator.commit();
+    },
+  },
+  {
+    id: 'A3',
+    title: 'learners make no quorum, break none, and never campaign',
+    points: 6,
+    nodes: 5,
+    seeds: SCRIPTED,
+    lookAt: 'whose copies and votes are counted, and out of how many?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      const leader = addSparesAsLearners(cluster);
+      const others = cutOff(cluster, [leader, ...operator.spares]);
+      operator.propose(leader);
+      cluster.run(PARTITION_MS);
+      operator.commit(others);
+      cluster.heal();
+      const rest = cutOff(cluster, [anyFollower(cluster, operator.commit()), ...operator.spares]);
+      cluster.run(PARTITION_MS);
+      operator.commit(rest);
+      cluster.heal();
+      operator.commit();
+    },
+  },
+  {
+    id: 'A4',
+    title:
+      'only a leader changes the members, one change at a time, and a removed learner gets nothing',
+    points: 5,
+    nodes: 5,
+    seeds: SCRIPTED,
+    lookAt: 'when is a change over, and what does a leader forget about a server that has left?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      const { founders, spares } = operator;
+      const withLearners = (count: number) => ({
+        voters: founders,
+        learners: spares.slice(0, count),
+      });
+      for (const node of without(cluster.nodes, operator.commit()))
+        operator.ask(node, withLearners(1));
+      const leader = operator.begin(() => withLearners(1));
+      cluster.isolate(leader);
+      for (let i = 0; i < 3; i++) {
+        operator.ask(leader, withLearners(2));
+        cluster.run(20);
+      }
+      cluster.heal();
+      operator.change(withLearners(2));
+      operator.change(only(founders));
+      expectStableLeader(cluster);
+      // The same servers come back, with logs that have fallen behind.
+      operator.change(withLearners(2));
+    },
+  },
+];

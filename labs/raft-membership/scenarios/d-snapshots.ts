@@ -1,0 +1,91 @@
+/** Part D: a snapshot replaces entries with configurations too (§5.1). */
+import type { Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { powerFailure } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { SNAPSHOTS } from '../checks/envelope.ts';
+import { SNAPSHOT_MS } from '../checks/limits.ts';
+import { observedOf } from '../checks/observed.ts';
+import { operatorOf } from '../checks/operator.ts';
+import { expectRestored } from '../checks/stability.ts';
+import { anyFollower, cutOff, only, SWARM } from '../checks/steps.ts';
+import { membershipSwarm } from '../checks/swarm.ts';
+import type { RaftCluster, RaftContract } from '../checks/types.ts';
+
+const POSITIONS = ['after the change', 'before it', 'in joint consensus'] as const;
+
+/** The index for a snapshot, just after a change through joint consensus. */
+function snapshotIndex(cluster: RaftCluster): number {
+  const { entries } = observedOf(cluster);
+  const joint = entries.committedAt(entries.committed.index - 1).index;
+  const indices = {
+    'after the change': entries.committed.index,
+    'before it': joint - 1,
+    'in joint consensus': joint,
+  };
+  return indices[caseOf(cluster, POSITIONS)];
+}
+
+export const snapshots: readonly Scenario<RaftContract>[] = [
+  {
+    id: 'D1',
+    title: 'a server that restarts from a snapshot knows the members, and no uncommitted ones',
+    points: 4,
+    nodes: 5,
+    seeds: seedsFor(POSITIONS, 2),
+    lookAt: 'which configuration goes into a snapshot, and which holds after a boot?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      const { founders, spares } = operator;
+      const members = { voters: [...founders.slice(0, 1), ...spares], learners: founders.slice(1) };
+      operator.change(members);
+      const index = snapshotIndex(cluster);
+      for (const node of cluster.nodes) operator.snapshot(node, index);
+      cluster.run(SNAPSHOT_MS);
+      powerFailure(cluster);
+      expectRestored(cluster, cluster.nodes, index);
+      operator.commit();
+      // This leader takes a snapshot while its log ends in a configuration that will be replaced.
+      const leader = operator.begin(() => only(members.voters));
+      const others = cutOff(cluster, [leader]);
+      operator.snapshot(leader);
+      operator.commit(others);
+      cluster.heal();
+      operator.commit();
+    },
+  },
+  {
+    id: 'D2',
+    title: 'a server that gets a snapshot learns the members from it',
+    points: 4,
+    nodes: 6,
+    seeds: seedsFor(POSITIONS, 2),
+    lookAt: 'the entries with the change are gone: how does this server hear of it, and keep it?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      const [late = '', ...newVoters] = operator.spares;
+      const absent = anyFollower(cluster, operator.commit());
+      const others = cutOff(cluster, [absent]);
+      const voters = [...operator.founders, ...newVoters];
+      operator.change(only(voters), others);
+      const index = snapshotIndex(cluster);
+      for (const node of without(voters, absent)) operator.snapshot(node, index);
+      cluster.heal();
+      operator.change({ voters, learners: [late] });
+      // A leader may also keep the entries of a snapshot, and send these.
+      for (const node of [absent, late]) operator.snapshot(node, index);
+      cluster.run(SNAPSHOT_MS);
+      powerFailure(cluster, ...without(operator.founders, absent));
+      expectRestored(cluster, [absent, late], index);
+      operator.commit();
+    },
+  },
+  {
+    id: 'D3',
+    title: 'under any mix of faults, snapshots and changes, each server has the members of its log',
+    points: 2,
+    seeds: SWARM,
+    lookAt: 'a snapshot comes late, or covers only part of a log: which configuration holds then?',
+    ...membershipSwarm(SNAPSHOTS),
+  },
+];

@@ -1,0 +1,103 @@
+/** Part E: the transfer of leadership (§3.10). */
+import type { Scenario } from 'faultlab';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { without } from '../../kit/nodes.ts';
+import { operatorOf } from '../checks/operator.ts';
+import { expectStableLeader, expectTransfer } from '../checks/stability.ts';
+import { addSparesAsLearners, anyFollower, only, SCRIPTED, SWARM } from '../checks/steps.ts';
+import { membershipSwarm } from '../checks/swarm.ts';
+import type { RaftContract } from '../checks/types.ts';
+
+const TARGETS = ['up to date', 'behind', 'under load'] as const;
+/** The copy of a timeoutNow arrives after the next transfer, while the leader is watched. */
+const LATE_COPY_MS = 3000;
+
+export const transfer: readonly Scenario<RaftContract>[] = [
+  {
+    id: 'E1',
+    title: 'the chosen voter is the next leader, even if it lags or commands keep coming',
+    points: 5,
+    nodes: 5,
+    seeds: seedsFor(TARGETS, 2),
+    lookAt: 'what must be true of the target when it gets timeoutNow, and how does it stay true?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      const target = caseOf(cluster, TARGETS);
+      operator.change(only(cluster.nodes));
+      for (let round = 0; round < 3; round++) {
+        const to = anyFollower(cluster, operator.commit());
+        if (target === 'behind') cluster.crash(to);
+        const leader = target === 'behind' ? operator.commitMany(40) : operator.awaitLeader();
+        cluster.restart(to);
+        let isLoaded = target === 'under load';
+        const load = () => {
+          if (!isLoaded) return;
+          operator.propose(leader);
+          cluster.after(5, load);
+        };
+        cluster.filter((m) => (isLoaded && m.to === to ? 20 : undefined));
+        load();
+        if (isLoaded) cluster.run(50);
+        expectTransfer(cluster, leader, to);
+        isLoaded = false;
+      }
+      operator.commit();
+    },
+  },
+  {
+    id: 'E2',
+    title: 'a transfer that cannot end is given up, and commands and changes are taken again',
+    points: 3,
+    nodes: 4,
+    seeds: SCRIPTED,
+    lookAt:
+      'what ends a transfer whose target is down, and what is left of one that has succeeded?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      const leader = operator.commit();
+      const to = anyFollower(cluster, leader);
+      cluster.crash(to);
+      operator.askForTransfer(leader, to);
+      operator.commit();
+      cluster.restart(to);
+      const first = addSparesAsLearners(cluster);
+      const second = anyFollower(cluster, first);
+      expectTransfer(cluster, first, second);
+      expectTransfer(cluster, operator.commit(), first);
+      expectStableLeader(cluster);
+    },
+  },
+  {
+    id: 'E3',
+    title: 'leadership goes only from a leader to a voter, and an old timeoutNow changes nothing',
+    points: 3,
+    nodes: 5,
+    seeds: SCRIPTED,
+    lookAt: 'who may be the target, and of which term must a timeoutNow be?',
+    run(cluster) {
+      const operator = operatorOf(cluster);
+      const { founders, spares } = operator;
+      const leader = operator.change({ voters: founders, learners: spares.slice(0, 1) });
+      const [second = '', third = ''] = without(founders, leader);
+      for (const to of [leader, ...spares]) operator.askForTransfer(leader, to);
+      operator.askForTransfer(second, third);
+      cluster.filter(({ kind, method }) =>
+        kind === 'request' && method === 'timeoutNow'
+          ? { duplicateAfterMs: LATE_COPY_MS }
+          : undefined,
+      );
+      expectTransfer(cluster, leader, second);
+      cluster.filter(undefined);
+      expectTransfer(cluster, operator.commit(), third);
+      expectStableLeader(cluster);
+    },
+  },
+  {
+    id: 'E4',
+    title: 'under any mix of faults, changes, snapshots and transfers, the whole contract holds',
+    points: 4,
+    seeds: SWARM,
+    lookAt: 'what does a transfer meet that it was not written for: a change, or a later term?',
+    ...membershipSwarm(),
+  },
+];

@@ -1,0 +1,1 @@
+export * from '../../labs/raft-membership/contract.ts';

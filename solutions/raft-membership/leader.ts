@@ -1,0 +1,233 @@
+/**
+ * One term of leadership: replication, commitment, changes of the members (§4), and the transfer of
+ * leadership (§3.10). The leader is in none of its own lists by right. It counts as any other server
+ * does, if the configuration names it, which is all that removing the leader takes (§4.2.2).
+ */
+import type { NodeId } from 'faultlab/node';
+import {
+  type AppendEntriesReply,
+  type Configuration,
+  LAG_MAX,
+  type LogEntry,
+  type LogIndex,
+  type Members,
+  type RaftContext,
+  type Term,
+} from './contract.ts';
+import type { Log } from './log.ts';
+import { firstStep, isJoint, isVoter, membersOf, quorumValue } from './quorum.ts';
+
+const HEARTBEAT_MS = 50;
+/** A leader that has not heard a quorum for this long steps down (§6.2). */
+const QUORUM_MS = 600;
+/** A transfer that has not ended by then is given up. */
+const TRANSFER_MS = 600;
+const ENTRIES_PER_MESSAGE_MAX = 100;
+export const CALL = { timeoutMs: 1000 };
+
+/** A refusal says how far the follower's log is committed, and so is known to agree. */
+export interface AppendReply extends AppendEntriesReply {
+  readonly commitIndex?: LogIndex;
+}
+
+/** What a leader needs of its server. */
+export interface Server {
+  readonly node: RaftContext;
+  readonly log: Log;
+  commitIndex(): LogIndex;
+  commit(index: LogIndex): void;
+  /** Resolves when the log, as it is now, is durable. */
+  persist(): Promise<void>;
+  stepDown(term: Term): void;
+}
+
+interface Progress {
+  nextIndex: LogIndex;
+  matchIndex: LogIndex;
+  heardMs: number;
+  /** A request is under way. Only a heartbeat may overtake it. */
+  isWaiting: boolean;
+}
+
+export class Leader {
+  readonly #server: Server;
+  readonly #log: Log;
+  readonly #term: Term;
+  readonly #noopIndex: LogIndex;
+  readonly #followers = new Map<NodeId, Progress>();
+  readonly #timer = setInterval(() => this.#tick(), HEARTBEAT_MS);
+  #durableIndex: LogIndex = 0;
+  #transfer: { readonly to: NodeId; readonly untilMs: number } | undefined;
+  #hasEnded = false;
+
+  constructor(server: Server, term: Term) {
+    this.#server = server;
+    this.#log = server.log;
+    this.#term = term;
+    this.#noopIndex = this.append({ command: null });
+  }
+
+  get isTransferring(): boolean {
+    return this.#transfer !== undefined;
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    clearInterval(this.#timer);
+  }
+
+  append(entry: Omit<LogEntry, 'term'>): LogIndex {
+    const index = this.#log.lastIndex + 1;
+    this.#log.replaceFrom(index, [{ term: this.#term, ...entry }]);
+    this.#trackMembers(index);
+    void this.#server.persist().then(() => {
+      this.#durableIndex = index;
+      this.#advanceCommit();
+    });
+    for (const [id, progress] of this.#followers) if (!progress.isWaiting) this.#send(id, progress);
+    return index;
+  }
+
+  // ── Changes of the members (§4) ───────────────────────────────────────────────────────────────
+
+  changeMembers(members: Members): boolean {
+    const { index, configuration } = this.#log.latest;
+    const commitIndex = this.#server.commitIndex();
+    // Only neighbouring configurations are sure to overlap, so there is one change at a time.
+    if (index > commitIndex || isJoint(configuration) || this.isTransferring) return false;
+    // An earlier leader may have begun a change that this one has never seen. Once an entry of this
+    // term is committed, that change can no longer win an election.
+    if (commitIndex < this.#noopIndex) return false;
+    const newVoters = members.voters.filter((id) => !configuration.voters.includes(id));
+    if (!newVoters.every((id) => this.#isCaughtUp(id))) return false;
+    this.append({ command: null, configuration: firstStep(configuration, members) });
+    return true;
+  }
+
+  /** A voter that lags would hold up every commit that needs it (§4.2.1). */
+  #isCaughtUp(id: NodeId): boolean {
+    const matchIndex = this.#followers.get(id)?.matchIndex ?? 0;
+    return matchIndex > 0 && matchIndex >= this.#server.commitIndex() - LAG_MAX;
+  }
+
+  #trackMembers(nextIndex: LogIndex): void {
+    const others = membersOf(this.#configuration).filter((id) => id !== this.#server.node.id);
+    for (const id of this.#followers.keys()) if (!others.includes(id)) this.#followers.delete(id);
+    for (const id of others.filter((other) => !this.#followers.has(other))) {
+      const heardMs = performance.now();
+      this.#followers.set(id, { nextIndex, matchIndex: 0, heardMs, isWaiting: false });
+    }
+  }
+
+  /** Takes the step that a committed configuration calls for, whichever leader has appended it. */
+  #completeChange(): void {
+    const { index, configuration } = this.#log.latest;
+    if (index > this.#server.commitIndex()) return;
+    if (isJoint(configuration))
+      this.append({ command: null, configuration: { ...configuration, oldVoters: [] } });
+    else if (!isVoter(configuration, this.#server.node.id)) this.#server.stepDown(this.#term);
+  }
+
+  get #configuration(): Configuration {
+    return this.#log.latest.configuration;
+  }
+
+  // ── The transfer of leadership (§3.10) ────────────────────────────────────────────────────────
+
+  transferTo(to: NodeId): boolean {
+    const progress = this.#followers.get(to);
+    const isChanging = this.#log.latest.index > this.#server.commitIndex();
+    if (progress === undefined || !isVoter(this.#configuration, to)) return false;
+    if (isChanging || this.isTransferring) return false;
+    this.#transfer = { to, untilMs: performance.now() + TRANSFER_MS };
+    this.#send(to, progress);
+    return true;
+  }
+
+  /** The target wins only with a complete log. Each of its replies repeats a lost timeoutNow. */
+  #continueTransfer(id: NodeId, { matchIndex }: Progress): void {
+    if (this.#transfer?.to !== id || matchIndex < this.#log.lastIndex) return;
+    const { node } = this.#server;
+    node.call(id, 'timeoutNow', { term: this.#term, leaderId: node.id }, CALL).catch(() => {});
+  }
+
+  // ── Replication and commitment ────────────────────────────────────────────────────────────────
+
+  #tick(): void {
+    const nowMs = performance.now();
+    if (nowMs > (this.#transfer?.untilMs ?? Infinity)) this.#transfer = undefined;
+    if (nowMs - this.#quorumValue(nowMs, ({ heardMs }) => heardMs) > QUORUM_MS)
+      this.#server.stepDown(this.#term);
+    else for (const [id, progress] of this.#followers) this.#send(id, progress);
+  }
+
+  #send(id: NodeId, progress: Progress): void {
+    progress.isWaiting = true;
+    const isBehindSnapshot = progress.nextIndex <= this.#log.snapshot.index;
+    const sent = isBehindSnapshot ? this.#sendSnapshot(id) : this.#sendEntries(id, progress);
+    sent.then(
+      ({ reply, endIndex }) => this.#onReply(id, progress, reply, endIndex),
+      () => {}, // The next heartbeat repeats it.
+    );
+  }
+
+  async #sendEntries(id: NodeId, { nextIndex }: Progress) {
+    const { node } = this.#server;
+    const prevLogIndex = nextIndex - 1;
+    const args = {
+      term: this.#term,
+      leaderId: node.id,
+      prevLogIndex,
+      prevLogTerm: this.#log.termAt(prevLogIndex) ?? 0,
+      entries: this.#log.after(prevLogIndex, ENTRIES_PER_MESSAGE_MAX),
+      leaderCommit: this.#server.commitIndex(),
+    };
+    const reply = await node.call(id, 'appendEntries', args, CALL);
+    return { reply, endIndex: prevLogIndex + args.entries.length };
+  }
+
+  async #sendSnapshot(id: NodeId) {
+    const { node } = this.#server;
+    const { index, term, data, configuration } = this.#log.snapshot;
+    const position = { lastIncludedIndex: index, lastIncludedTerm: term };
+    const args = { term: this.#term, leaderId: node.id, ...position, data, configuration };
+    const reply = await node.call(id, 'installSnapshot', args, CALL);
+    return { reply: { ...reply, success: true }, endIndex: index };
+  }
+
+  #onReply(id: NodeId, progress: Progress, reply: AppendReply, endIndex: LogIndex): void {
+    // A server that has been removed since is not listened to, not even for its term.
+    if (this.#hasEnded || this.#followers.get(id) !== progress) return;
+    if (reply.term > this.#term) {
+      this.#server.stepDown(reply.term);
+      return;
+    }
+    progress.heardMs = performance.now();
+    const wasWaiting = progress.isWaiting;
+    progress.isWaiting = false;
+    const nextBefore = progress.nextIndex;
+    if (reply.success) progress.matchIndex = Math.max(progress.matchIndex, endIndex);
+    const agreedIndex = Math.min(reply.commitIndex ?? 0, this.#log.lastIndex);
+    progress.nextIndex = Math.max(progress.matchIndex, agreedIndex) + 1;
+    // A reply that tells nothing new sends nothing, or each duplicate would begin a stream of its own.
+    const hasMoved = wasWaiting && progress.nextIndex !== nextBefore;
+    if (hasMoved && progress.nextIndex <= this.#log.lastIndex) this.#send(id, progress);
+    this.#continueTransfer(id, progress);
+    this.#advanceCommit();
+  }
+
+  #advanceCommit(): void {
+    if (this.#hasEnded) return;
+    const index = this.#quorumValue(this.#durableIndex, ({ matchIndex }) => matchIndex);
+    if (index <= this.#server.commitIndex() || this.#log.termAt(index) !== this.#term) return;
+    this.#server.commit(index);
+    this.#completeChange();
+  }
+
+  #quorumValue(own: number, pick: (progress: Progress) => number): number {
+    return quorumValue(this.#configuration, (id) => {
+      const progress = this.#followers.get(id);
+      return progress === undefined ? own : pick(progress);
+    });
+  }
+}

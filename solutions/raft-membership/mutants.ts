@@ -1,0 +1,380 @@
+/** Known bugs of membership changes, each planted in the reference solution. */
+import { defineMutants, mutantsIn } from 'faultlab';
+import { WITHOUT_PRE_VOTE } from './variants.ts';
+
+const raft = mutantsIn('raft.ts');
+const leader = mutantsIn('leader.ts');
+const log = mutantsIn('log.ts');
+const quorum = mutantsIn('quorum.ts');
+
+const BOTH_MAJORITIES = 'Math.min(ofMajority(voters), ofMajority(oldVoters))';
+const MAY_CAMPAIGN = 'if (isVoter(configuration, this.#node.id)) return true;';
+const ONE_AT_A_TIME = 'if (index > commitIndex || isJoint(configuration) || this.isTransferring)';
+const CAUGHT_UP = 'return matchIndex > 0 && matchIndex >= this.#server.commitIndex() - LAG_MAX;';
+const STEP_DOWN =
+  'else if (!isVoter(configuration, this.#server.node.id)) this.#server.stepDown(this.#term);';
+const MEMBERS = 'membersOf(this.#configuration).filter';
+
+export default defineMutants([
+  // ── Part A: learners ──────────────────────────────────────────────────────────────────────────
+  raft('last-term-not-reported', {
+    bug: 'inspect() still has only the fields of the Raft lab.',
+    killedBy: 'A1',
+    find: '      lastLogTerm: this.#log.lastTerm,\n',
+    replace: '',
+  }),
+  raft('only-commands-applied', {
+    bug: 'Entries without a command are not reported to the state machine.',
+    killedBy: 'A1',
+    find: "this.#node.emit('apply'",
+    replace: "if (entry.command !== null) this.#node.emit('apply'",
+  }),
+  leader('sends-to-all-peers', {
+    bug: 'The leader replicates to `node.peers`, members or not.',
+    killedBy: 'A1',
+    common: true,
+    find: MEMBERS,
+    replace: 'this.#server.node.peers.filter',
+  }),
+  leader('learners-get-nothing', {
+    bug: 'The leader replicates only to voters.',
+    killedBy: 'A2',
+    find: MEMBERS,
+    replace: '[...this.#configuration.voters, ...this.#configuration.oldVoters].filter',
+  }),
+  raft('configurations-not-applied', {
+    bug: 'Entries with a configuration are not reported to the state machine.',
+    killedBy: 'A2',
+    find: "this.#node.emit('apply'",
+    replace: "if (!entry.configuration) this.#node.emit('apply'",
+  }),
+  log('configuration-not-recovered', {
+    bug: 'After a boot, a server has the configuration of its snapshot, whatever follows in its log.',
+    killedBy: 'A2',
+    common: true,
+    find: '    this.#entries = [...entries];\n    this.#latest = this.configurationAt(this.lastIndex);',
+    replace: '    this.#entries = [...entries];\n    this.#latest = snapshot;',
+  }),
+  leader('learners-count-for-commits', {
+    bug: 'The copies of learners count towards a commit.',
+    killedBy: 'A3',
+    common: true,
+    find: 'return quorumValue(this.#configuration, (id)',
+    replace:
+      'return quorumValue({ ...this.#configuration, voters: [...this.#configuration.voters, ...this.#configuration.learners] }, (id)',
+  }),
+  {
+    name: 'votes-of-learners-count',
+    bug: 'A candidate asks all members, and counts whoever says yes.',
+    killedBy: 'A3',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: 'of votersOf(latest.configuration).filter',
+        replace: 'of [...votersOf(latest.configuration), ...latest.configuration.learners].filter',
+      },
+      {
+        file: 'raft.ts',
+        find: 'isQuorum(latest.configuration, granted)',
+        replace: '2 * granted.size > latest.configuration.voters.length',
+      },
+    ],
+  },
+  raft('learners-campaign', {
+    bug: 'A learner campaigns when its election timer fires.',
+    killedBy: 'A2',
+    find: MAY_CAMPAIGN,
+    replace:
+      'if (isVoter(configuration, this.#node.id) || configuration.learners.includes(this.#node.id)) return true;',
+  }),
+  leader('changes-overlap', {
+    bug: 'A second change is accepted before the first is committed.',
+    killedBy: 'A4',
+    common: true,
+    find: ONE_AT_A_TIME,
+    replace: 'if (isJoint(configuration) || this.isTransferring)',
+  }),
+  raft('follower-says-yes', {
+    bug: 'A server that does not lead accepts a change, and does nothing.',
+    killedBy: 'A4',
+    find: 'changeMembers(members) ?? false',
+    replace: 'changeMembers(members) ?? true',
+  }),
+  leader('followers-never-dropped', {
+    bug: 'The leader keeps replicating to a server that it has removed.',
+    killedBy: 'A4',
+    find: 'if (!others.includes(id)) this.#followers.delete(id);',
+    replace: 'void id;',
+  }),
+
+  // ── Part B: one voter at a time ───────────────────────────────────────────────────────────────
+  quorum('half-is-a-majority', {
+    bug: 'Half of an even number of voters is taken for a majority.',
+    killedBy: 'B1',
+    find: 'Math.floor(ids.length / 2)',
+    replace: 'Math.floor((ids.length - 1) / 2)',
+  }),
+  leader('commits-only-on-replies', {
+    bug: 'The commit index moves only when a reply comes, so a single voter never commits.',
+    killedBy: 'B1',
+    find: '      this.#durableIndex = index;\n      this.#advanceCommit();',
+    replace: '      this.#durableIndex = index;',
+  }),
+  leader('promotes-whoever-is-named', {
+    bug: 'A new voter need not be a learner, nor have anything of the log.',
+    killedBy: 'B2',
+    common: true,
+    find: CAUGHT_UP,
+    replace: 'return true;',
+  }),
+  leader('lag-not-looked-at', {
+    bug: 'A learner that has once answered counts as caught up.',
+    killedBy: 'B2',
+    find: CAUGHT_UP,
+    replace: 'return matchIndex > 0;',
+  }),
+  leader('lag-by-next-index', {
+    bug: 'Whether a learner has caught up is read from nextIndex, which a new leader only guesses.',
+    killedBy: 'B2',
+    find: 'this.#followers.get(id)?.matchIndex ?? 0',
+    replace: '(this.#followers.get(id)?.nextIndex ?? 1) - 1',
+  }),
+  leader('promotes-only-when-level', {
+    bug: 'A learner must have the very last entry, which it never has under load.',
+    killedBy: 'B2',
+    find: CAUGHT_UP,
+    replace: 'return matchIndex === this.#log.lastIndex;',
+  }),
+  raft('learners-refuse-to-vote', {
+    bug: 'A server that takes itself for a learner gives no vote.',
+    killedBy: 'B3',
+    common: true,
+    find: 'args.term === this.#term && isFree &&',
+    replace:
+      'args.term === this.#term && isFree && isVoter(this.#log.latest.configuration, this.#node.id) &&',
+  }),
+  raft('no-vote-for-strangers', {
+    bug: 'A server votes only for candidates that are voters in its own configuration.',
+    killedBy: 'B3',
+    find: 'args.term === this.#term && isFree &&',
+    replace:
+      'args.term === this.#term && isFree && isVoter(this.#log.latest.configuration, args.candidateId) &&',
+  }),
+  raft('follows-no-stranger', {
+    bug: 'A voter takes entries only from leaders that are voters in its own configuration.',
+    killedBy: 'B3',
+    find: '    const { prevLogIndex, prevLogTerm, entries } = args;\n',
+    replace: `    const { prevLogIndex, prevLogTerm, entries } = args;
+    const { configuration } = this.#log.latest;
+    if (isVoter(configuration, this.#node.id) && !isVoter(configuration, args.leaderId)) return { term: this.#term, success: false };
+`,
+  }),
+  log('configuration-outlives-its-entry', {
+    bug: 'The configuration is set when its entry is appended, and stays when that is replaced.',
+    killedBy: 'B4',
+    common: true,
+    shown: true,
+    find: '...entries);\n    this.#latest = this.configurationAt(this.lastIndex);',
+    replace:
+      '...entries);\n    if (entries.some((entry) => entry.configuration)) this.#latest = this.configurationAt(this.lastIndex);',
+  }),
+  raft('acts-on-the-committed', {
+    bug: 'A server reports the last committed configuration, not the last one in its log.',
+    killedBy: 'A2',
+    find: 'configuration: this.#log.latest.configuration,',
+    replace:
+      'configuration: (this.#leader ? this.#log.latest : this.#log.configurationAt(this.#commitIndex)).configuration,',
+  }),
+  leader('change-before-own-entry', {
+    bug: 'A new leader accepts a change as soon as the last configuration in its log is committed.',
+    killedBy: 'B5',
+    common: true,
+    find: '    if (commitIndex < this.#noopIndex) return false;\n',
+    replace: '',
+  }),
+  leader('no-first-entry', {
+    bug: 'A new leader appends no no-op, so it refuses every change until a command comes.',
+    killedBy: 'B5',
+    find: 'this.#noopIndex = this.append({ command: null });',
+    replace: 'this.#noopIndex = this.#log.lastIndex + 1;\n    this.#trackMembers(this.#noopIndex);',
+  }),
+  leader('removed-leader-counts-itself', {
+    bug: 'A leader counts its own copy, whether or not it is a voter.',
+    killedBy: 'B6',
+    common: true,
+    find: 'return quorumValue(this.#configuration, (id)',
+    replace:
+      'return quorumValue({ ...this.#configuration, voters: [...new Set([...this.#configuration.voters, this.#server.node.id])] }, (id)',
+  }),
+  leader('removed-leader-stays', {
+    bug: 'A leader that has removed itself never steps down.',
+    killedBy: 'B6',
+    find: STEP_DOWN,
+    replace: '',
+  }),
+  leader('demoted-leader-stays', {
+    bug: 'A leader steps down when it is no member, but not when it is a learner.',
+    killedBy: 'B6',
+    find: '!isVoter(configuration, this.#server.node.id)',
+    replace: '!membersOf(configuration).includes(this.#server.node.id)',
+  }),
+  raft('only-voters-campaign', {
+    bug: 'A server that is not in its latest configuration never campaigns, even if that is not committed.',
+    killedBy: 'B7',
+    common: true,
+    find: 'return index > this.#commitIndex && isVoter(previous, this.#node.id);',
+    replace: 'return false;',
+  }),
+  raft('own-vote-always-counts', {
+    bug: 'A candidate counts its own vote, although it is not in its configuration.',
+    killedBy: 'B7',
+    find: 'isQuorum(latest.configuration, granted)',
+    replace:
+      '(latest.configuration.oldVoters.length > 0 ? isQuorum(latest.configuration, granted) : 2 * granted.size > latest.configuration.voters.length)',
+  }),
+  {
+    name: 'removed-server-disturbs',
+    bug: 'There is no pre-vote, and a server that hears a leader still takes any higher term.',
+    killedBy: 'B8',
+    common: true,
+    edit: [WITHOUT_PRE_VOTE],
+  },
+  leader('counts-by-the-committed', {
+    bug: 'A leader reports its latest configuration, but counts by the last committed one.',
+    killedBy: 'B6',
+    find: 'return quorumValue(this.#configuration, (id)',
+    replace:
+      'return quorumValue(this.#log.configurationAt(this.#server.commitIndex()).configuration, (id)',
+  }),
+
+  // ── Part C: joint consensus ───────────────────────────────────────────────────────────────────
+  quorum('jumps-to-the-new-voters', {
+    bug: 'Any change is made in one step.',
+    killedBy: 'C1',
+    find: 'added.length + removed.length > 1',
+    replace: 'false',
+  }),
+  quorum('swap-is-one-step', {
+    bug: 'A change that keeps the number of voters within one is made in one step.',
+    killedBy: 'C1',
+    common: true,
+    find: 'added.length + removed.length > 1',
+    replace: 'Math.max(added.length, removed.length) > 1',
+  }),
+  leader('leaves-joint-too-early', {
+    bug: 'The second entry is appended at the next commit, whichever entry that is.',
+    killedBy: 'C4',
+    find: '    if (index > this.#server.commitIndex()) return;\n    if (isJoint',
+    replace:
+      '    if (index > this.#server.commitIndex() && !isJoint(configuration)) return;\n    if (isJoint',
+  }),
+  quorum('only-the-new-majority', {
+    bug: 'In joint consensus, only the new voters are counted.',
+    killedBy: 'C2',
+    find: BOTH_MAJORITIES,
+    replace: 'ofMajority(voters)',
+  }),
+  quorum('only-the-old-majority', {
+    bug: 'In joint consensus, only the old voters are counted.',
+    killedBy: 'C2',
+    find: BOTH_MAJORITIES,
+    replace: 'ofMajority(oldVoters.length > 0 ? oldVoters : voters)',
+  }),
+  quorum('majority-of-the-union', {
+    bug: 'A joint quorum is one majority of all old and new voters together.',
+    killedBy: 'C2',
+    common: true,
+    find: BOTH_MAJORITIES,
+    replace: 'ofMajority([...new Set([...voters, ...oldVoters])])',
+  }),
+  raft('elected-by-the-new-alone', {
+    bug: 'Commits need both majorities, but an election only that of the new voters.',
+    killedBy: 'C2',
+    find: 'isQuorum(latest.configuration, granted)',
+    replace: 'isQuorum({ ...latest.configuration, oldVoters: [] }, granted)',
+  }),
+  leader('finishes-only-its-own-change', {
+    bug: 'Only the leader that has appended a joint configuration leaves it.',
+    killedBy: 'C3',
+    common: true,
+    find: '    if (isJoint(configuration))\n',
+    replace:
+      '    if (isJoint(configuration) && index < this.#noopIndex) return;\n    if (isJoint(configuration))\n',
+  }),
+
+  // ── Part D: snapshots ─────────────────────────────────────────────────────────────────────────
+  raft('snapshot-has-the-latest', {
+    bug: 'A snapshot gets the latest configuration, which may be after its index and uncommitted.',
+    killedBy: 'D1',
+    common: true,
+    find: 'const { configuration } = this.#log.configurationAt(index);',
+    replace: 'const { configuration } = this.#log.latest;',
+  }),
+  raft('snapshot-drops-the-old-voters', {
+    bug: 'A snapshot keeps the voters and the learners, but not that the configuration is joint.',
+    killedBy: 'D1',
+    find: 'const { configuration } = this.#log.configurationAt(index);',
+    replace:
+      'const configuration = { ...this.#log.configurationAt(index).configuration, oldVoters: [] };',
+  }),
+  raft('snapshot-not-saved', {
+    bug: 'A snapshot reaches the disk only with the next entry.',
+    killedBy: 'D1',
+    find: '    this.#log.compact({ index, term, data, configuration });\n    this.#storage.save();\n  }',
+    replace: '    this.#log.compact({ index, term, data, configuration });\n  }',
+  }),
+  log('install-keeps-the-members', {
+    bug: 'A snapshot from the leader replaces the log, but not the configuration that the server acts on.',
+    killedBy: 'D2',
+    common: true,
+    find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
+    replace: '    this.#snapshot = snapshot;\n  }\n}',
+  }),
+  log('snapshot-overrides-later-entries', {
+    bug: 'After a snapshot, its configuration holds, although the log has a later one.',
+    killedBy: 'D1',
+    find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
+    replace: '    this.#snapshot = snapshot;\n    this.#latest = snapshot;\n  }\n}',
+  }),
+
+  // ── Part E: the transfer of leadership ────────────────────────────────────────────────────────
+  leader('timeout-now-at-once', {
+    bug: 'The target is told to campaign before its log is complete.',
+    killedBy: 'E1',
+    common: true,
+    find: '    this.#send(to, progress);',
+    replace: '    this.#continueTransfer(to, { ...progress, matchIndex: Infinity });',
+  }),
+  raft('commands-during-a-transfer', {
+    bug: 'The leader takes commands during a transfer, so the target never catches up.',
+    killedBy: 'E1',
+    find: ' || this.#leader.isTransferring',
+    replace: '',
+  }),
+  raft('transfer-asks-for-pre-votes', {
+    bug: 'The target begins with a pre-vote, which all refuse because they hear their leader.',
+    killedBy: 'E1',
+    common: true,
+    find: 'this.#mayCampaign()) void this.#campaign();',
+    replace: 'this.#mayCampaign()) void this.#onElectionTimeout();',
+  }),
+  leader('transfer-never-given-up', {
+    bug: 'A transfer to a server that is down lasts for ever.',
+    killedBy: 'E2',
+    common: true,
+    find: 'TRANSFER_MS = 600',
+    replace: 'TRANSFER_MS = Infinity',
+  }),
+  leader('transfer-to-a-learner', {
+    bug: 'Any member is accepted as the target of a transfer.',
+    killedBy: 'E3',
+    find: 'progress === undefined || !isVoter(this.#configuration, to)',
+    replace: 'progress === undefined',
+  }),
+  raft('old-timeout-now-obeyed', {
+    bug: 'A timeoutNow of an earlier term begins an election.',
+    killedBy: 'E3',
+    find: 'if (term === this.#term && this.#mayCampaign())',
+    replace: 'if (!this.#leader && this.#mayCampaign())',
+  }),
+]);

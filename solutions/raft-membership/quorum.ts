@@ -1,0 +1,40 @@
+/** Who is a member, and what is a quorum. Elections and commitment both ask here. */
+import type { NodeId } from 'faultlab/node';
+import type { Configuration, Members } from './contract.ts';
+
+export const isJoint = ({ oldVoters }: Configuration) => oldVoters.length > 0;
+
+export const votersOf = ({ voters, oldVoters }: Configuration) => [
+  ...new Set([...voters, ...oldVoters]),
+];
+
+export const isVoter = (configuration: Configuration, id: NodeId) =>
+  votersOf(configuration).includes(id);
+
+export const membersOf = (configuration: Configuration) => [
+  ...new Set([...votersOf(configuration), ...configuration.learners]),
+];
+
+/** The greatest value that a quorum has reached. A joint configuration needs both majorities (§4.3). */
+export function quorumValue(
+  { voters, oldVoters }: Configuration,
+  progressOf: (id: NodeId) => number,
+): number {
+  const ofMajority = (ids: readonly NodeId[]) =>
+    ids.map(progressOf).sort((a, b) => b - a)[Math.floor(ids.length / 2)] ?? Infinity;
+  return Math.min(ofMajority(voters), ofMajority(oldVoters));
+}
+
+export const isQuorum = (configuration: Configuration, ids: ReadonlySet<NodeId>) =>
+  quorumValue(configuration, (id) => Number(ids.has(id))) === 1;
+
+/**
+ * The first step towards `members`. If one voter comes or goes, every old majority overlaps every new
+ * one, and a single step is safe (§4.1). Otherwise the way leads through joint consensus.
+ */
+export function firstStep(current: Configuration, { voters, learners }: Members): Configuration {
+  const added = voters.filter((id) => !current.voters.includes(id));
+  const removed = current.voters.filter((id) => !voters.includes(id));
+  const oldVoters = added.length + removed.length > 1 ? current.voters : [];
+  return { voters, oldVoters, learners };
+}

@@ -1,0 +1,91 @@
+/** Correct solutions that choose differently where the contract allows it. No scenario may fail them. */
+import type { Variant } from 'faultlab';
+
+const editIn = (file: string) => (find: string, replace: string) => ({ file, find, replace });
+const [raft, leader, quorum] = [editIn('raft.ts'), editIn('leader.ts'), editIn('quorum.ts')];
+
+export const WITHOUT_PRE_VOTE = raft("    await this.#collectVotes('preVote', term + 1);\n", '');
+
+/** The thesis's own remedy (§4.2.3). The election of a transfer says that it may depose the leader. */
+const STICKY_VOTERS = [
+  WITHOUT_PRE_VOTE,
+  raft(
+    '    if (args.term > this.#term) this.#stepDown(args.term);\n    const isFree',
+    `    const hasLeader = this.#leader !== undefined || performance.now() - this.#leaderHeardMs < ELECTION_MS;
+    if (hasLeader && !args.isTransfer) return { term: this.#term, voteGranted: false };
+    if (args.term > this.#term) this.#stepDown(args.term);
+    const isFree`,
+  ),
+  raft('  #isCandidate = false;', '  #isCandidate = false;\n  #transferTerm = 0;'),
+  raft(
+    'lastLogIndex, lastLogTerm };',
+    'lastLogIndex, lastLogTerm, isTransfer: term === this.#transferTerm };',
+  ),
+  raft(
+    '    if (term === this.#term && this.#mayCampaign())',
+    '    if (term === this.#term) this.#transferTerm = term + 1;\n    if (term === this.#term && this.#mayCampaign())',
+  ),
+];
+
+export default [
+  {
+    name: 'sticky-voters',
+    what: 'Has no pre-vote. A server that hears a leader ignores candidates, except that of a transfer.',
+    edit: STICKY_VOTERS,
+  },
+  {
+    name: 'always-joint',
+    what: 'Changes even one voter through joint consensus, and so need not wait for an entry of its own term.',
+    edit: [
+      quorum('removed.length > 1', 'removed.length > 0'),
+      leader('    if (commitIndex < this.#noopIndex) return false;\n', ''),
+    ],
+  },
+  {
+    name: 'slow-timers',
+    what: 'Election timeouts are 500 to 1000 ms, and heartbeats 100 ms apart.',
+    edit: [
+      raft('ELECTION_MS = 200', 'ELECTION_MS = 500'),
+      leader('HEARTBEAT_MS = 50', 'HEARTBEAT_MS = 100'),
+      leader('QUORUM_MS = 600', 'QUORUM_MS = 1000'),
+    ],
+  },
+  {
+    name: 'no-check-quorum',
+    what: 'A leader that is cut off stays leader until it hears of a later term.',
+    edit: [leader('QUORUM_MS = 600', 'QUORUM_MS = Infinity')],
+  },
+  {
+    name: 'leaves-joint-on-a-timer',
+    what: 'Takes the next step of a change with a heartbeat, not when it commits.',
+    edit: [
+      leader(
+        '    this.#server.commit(index);\n    this.#completeChange();',
+        '    this.#server.commit(index);',
+      ),
+      leader(
+        '    const nowMs = performance.now();\n',
+        '    const nowMs = performance.now();\n    this.#completeChange();\n    if (this.#hasEnded) return;\n',
+      ),
+    ],
+  },
+  {
+    name: 'removed-leader-hands-over',
+    what: 'A removed leader sends timeoutNow to a voter as it steps down.',
+    edit: [
+      leader(
+        'else if (!isVoter(configuration, this.#server.node.id)) this.#server.stepDown(this.#term);',
+        `else if (!isVoter(configuration, this.#server.node.id)) {
+      this.#transfer = { to: configuration.voters[0], untilMs: 0 };
+      this.#continueTransfer(this.#transfer.to, this.#followers.get(this.#transfer.to));
+      this.#server.stepDown(this.#term);
+    }`,
+      ),
+    ],
+  },
+  {
+    name: 'asks-every-peer',
+    what: 'A candidate asks all servers for their votes, and counts those of the voters.',
+    edit: [raft('of votersOf(latest.configuration).filter', 'of this.#node.peers.filter')],
+  },
+] satisfies Variant[];
