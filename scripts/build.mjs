@@ -115,6 +115,7 @@ export async function build() {
         ...API,
         'cli/main.ts',
         'cli/histories/thread.ts',
+        'cli/open/replayer.ts',
         'cli/tla/thread.ts',
         'grader/tla/workers/helper.ts',
         'grader/runners/simulation/worker.ts',

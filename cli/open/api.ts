@@ -13,9 +13,10 @@ import { bodyOf } from './body.ts';
 import { liveClusters } from './clusters.ts';
 import { followTrack, progressOf, readHint } from './progress.ts';
 import { Quizzes } from './questions.ts';
-import { replayForPage, testForPage } from './runs.ts';
+import { replayApart } from './replays.ts';
 import { watchSaves } from './saves.ts';
 import { addSteeringRoutes } from './steering.ts';
+import { testForPage } from './testing.ts';
 
 const BODY_BYTES_MAX = 1_000_000;
 
@@ -48,12 +49,16 @@ export function createApi(ui: Ui, root: string): Hono {
     readHint(root, await labOf(c), await bodyOf(c, HINT));
     return c.json(null);
   });
-  api.post('/labs/:lab/replay', async (c) =>
-    c.json(await replayForPage(ui, await labOf(c), await bodyOf(c, RUN))),
+  api.post('/labs/:lab/replay', async (c) => {
+    const [{ slug }, run] = [await labOf(c), await bodyOf(c, RUN)];
+    const job = { type: 'page', lab: slug, run, command: ui.command } as const;
+    return c.json(await replayApart(job, c.req.raw.signal));
+  });
+  api.post('/labs/:lab/questions', async (c) =>
+    c.json(await quizzes.ask(await labOf(c), c.req.raw.signal)),
   );
-  api.post('/labs/:lab/questions', async (c) => c.json(await quizzes.ask(await labOf(c))));
   api.post('/labs/:lab/answers', async (c) =>
-    c.json(await quizzes.answer(await labOf(c), await bodyOf(c, ATTEMPT))),
+    c.json(quizzes.answer(await labOf(c), await bodyOf(c, ATTEMPT))),
   );
 
   addSteeringRoutes(api, root);

@@ -1,16 +1,14 @@
 /** The questions of `lab explain` for the application. Correct answers never leave the server. */
 import type { Attempt, Built, Quiz } from '../../grader/app/backend.ts';
 import { quizOf } from '../../grader/app/quiz.ts';
-import { explain } from '../../grader/grading/replay.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { answerProblemOf } from '../../grader/questions/question.ts';
 import { hasQuestions, type QuestionSheet } from '../../grader/questions/sheet.ts';
 import { readAnswers, saveTry } from '../explain/answers.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { rememberedReferences } from '../workspace/select.ts';
 import { changeState, labState } from '../workspace/state.ts';
 import { startedFolder } from '../workspace/workspace.ts';
-import { unlessUnbuilt } from './runs.ts';
+import { replayApart } from './replays.ts';
 
 export class Quizzes {
   readonly #root: string;
@@ -21,36 +19,26 @@ export class Quizzes {
     this.#root = root;
   }
 
-  ask(lab: Lab): Promise<Built<Quiz>> {
-    return unlessUnbuilt(async () => this.#quizOf(lab, await this.#makeSheet(lab)));
+  async ask(lab: Lab, signal: AbortSignal): Promise<Built<Quiz>> {
+    const { slug } = lab;
+    if (!hasQuestions(lab)) throw new UsageError(`${slug} asks no questions`);
+    const sheet = await replayApart({ type: 'sheet', lab: slug }, signal);
+    if (sheet.kind === 'problems') return sheet;
+    this.#sheets.set(slug, sheet.value);
+    return { kind: 'built', value: this.#quizOf(lab, sheet.value) };
   }
 
   /** @throws {UsageError} for a malformed answer, or a question that has changed; neither is a try */
-  answer(lab: Lab, { id, fingerprint, answer }: Attempt): Promise<Built<Quiz>> {
-    return unlessUnbuilt(async () => {
-      const sheet = this.#sheets.get(lab.slug) ?? (await this.#makeSheet(lab));
-      const question = sheet.questions.find((q) => q.id === id && q.fingerprint === fingerprint);
-      if (question === undefined)
-        throw new UsageError('This question has changed with your code. Reload the page.');
-      const problem = answerProblemOf(question, answer);
-      if (problem !== undefined)
-        throw new UsageError(`${JSON.stringify(answer)} does not count as a try: ${problem}.`);
-      saveTry(startedFolder(this.#root, lab), lab.slug, question, answer);
-      return this.#quizOf(lab, sheet);
-    });
-  }
-
-  async #makeSheet(lab: Lab): Promise<QuestionSheet> {
-    const { slug } = lab;
-    if (!hasQuestions(lab)) throw new UsageError(`${slug} asks no questions`);
-    const submission = startedFolder(this.#root, lab);
-    const sheet = await explain({
-      lab: slug,
-      submission,
-      uses: rememberedReferences(this.#root, lab),
-    });
-    this.#sheets.set(slug, sheet);
-    return sheet;
+  answer(lab: Lab, { id, fingerprint, answer }: Attempt): Built<Quiz> {
+    const sheet = this.#sheets.get(lab.slug);
+    const question = sheet?.questions.find((q) => q.id === id && q.fingerprint === fingerprint);
+    if (sheet === undefined || question === undefined)
+      throw new UsageError('This question has changed with your code. Reload the page.');
+    const problem = answerProblemOf(question, answer);
+    if (problem !== undefined)
+      throw new UsageError(`${JSON.stringify(answer)} does not count as a try: ${problem}.`);
+    saveTry(startedFolder(this.#root, lab), lab.slug, question, answer);
+    return { kind: 'built', value: this.#quizOf(lab, sheet) };
   }
 
   /** Also records the score, which `lab status` shows. */

@@ -9,7 +9,7 @@ import { saveScenario } from '../steering/save.ts';
 import { startIn } from '../steering/start.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { bodyOf } from './body.ts';
-import { unlessUnbuilt } from './runs.ts';
+import { unlessUnbuilt } from './built.ts';
 
 const name = z.string().max(200);
 const count = z.int().min(0);

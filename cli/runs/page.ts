@@ -12,7 +12,10 @@ export function pageFile(slug: string, scenario: string, seed: number): string {
 }
 
 /** Replays a run for its page. @throws {SubmissionProblems} when it does not build */
-export async function pageOptionsOf(ui: Ui, run: ChosenRun): Promise<RunPageOptions> {
+export async function pageOptionsOf(
+  ui: Pick<Ui, 'command'>,
+  run: ChosenRun,
+): Promise<RunPageOptions> {
   const { lab, scenario, shrunk } = run;
   return {
     replay: await replayChosen(run),

@@ -22,10 +22,11 @@ export interface Backend {
   test(lab: string, options: TestOptions): Promise<TestOutcome>;
   /** Records that the hints under `key` have been read up to `stage`, which starts at 1. */
   readHint(lab: string, hint: { readonly key: string; readonly stage: number }): Promise<void>;
-  replay(lab: string, run: RunChoice): Promise<Built<RunPageData>>;
+  /** `signal` aborts when nobody waits for the result any more. */
+  replay(lab: string, run: RunChoice, signal: AbortSignal): Promise<Built<RunPageData>>;
   /** The questions of `lab explain`. Without this, the application offers none. */
   readonly questions?: {
-    ask(lab: string): Promise<Built<Quiz>>;
+    ask(lab: string, signal: AbortSignal): Promise<Built<Quiz>>;
     /** Records one try. Rejects a malformed answer, which does not count as one. */
     answer(lab: string, attempt: Attempt): Promise<Built<Quiz>>;
   };

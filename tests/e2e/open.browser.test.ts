@@ -138,6 +138,12 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
     expect(await page.locator('img').count()).toBe(0);
   });
 
+  test('the server goes on while it replays an endless loop', async () => {
+    save(solution.replace('const key =', 'while (true);\nconst key ='));
+    await sees('Replaying on your new code…');
+    expect((await fetch(`${url}api/progress`)).status).toBe(200);
+  });
+
   test('a save replays the open run, and goes on to the next failure', async () => {
     save(solution.replace('{ ...payment, key }', '{ ...payment, key: crypto.randomUUID() }'));
     await sees('No rule was broken in this run.');

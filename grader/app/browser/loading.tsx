@@ -5,7 +5,7 @@ import { useEffect, useState } from 'preact/hooks';
 export type Loading<Value> =
   | { readonly status: 'loading' }
   | { readonly status: 'failed'; readonly message: string; readonly retry: () => void }
-  | { readonly status: 'loaded'; readonly value: Value };
+  | { readonly status: 'loaded'; readonly value: Value; readonly isStale?: boolean };
 
 export const messageOf = (error: unknown) =>
   error instanceof Error ? error.message : String(error);
@@ -29,26 +29,26 @@ async function fetchJson(path: string): Promise<unknown> {
   return response.json();
 }
 
-/** Calls `load` whenever an input changes. The last value stays until the next one is there. */
+/** Calls `load` whenever an input changes. The last value stays, as stale, until the next is there. */
 export function useLoading<Value>(
-  load: () => Promise<Value>,
+  load: (signal: AbortSignal) => Promise<Value>,
   inputs: readonly unknown[],
 ): Loading<Value> {
   const [state, setState] = useState<Loading<Value>>({ status: 'loading' });
   const [attempt, setAttempt] = useState(0);
   useEffect(() => {
-    let isCurrent = true;
+    const controller = new AbortController();
+    const { signal } = controller;
+    setState((last) => (last.status === 'loaded' ? { ...last, isStale: true } : last));
     const retry = () => {
       setState({ status: 'loading' });
       setAttempt(attempt + 1);
     };
-    load().then(
-      (value) => isCurrent && setState({ status: 'loaded', value }),
-      (error) => isCurrent && setState({ status: 'failed', message: messageOf(error), retry }),
+    load(signal).then(
+      (value) => signal.aborted || setState({ status: 'loaded', value }),
+      (error) => signal.aborted || setState({ status: 'failed', message: messageOf(error), retry }),
     );
-    return () => {
-      isCurrent = false;
-    };
+    return () => controller.abort();
   }, [...inputs, attempt]);
   return state;
 }

@@ -18,16 +18,16 @@ interface QuestionsProps {
 
 export function Questions({ lab, service, session }: QuestionsProps) {
   // Questions follow the code as it was last tested, not each keystroke.
-  const asked = useLoading(() => service.ask(lab.slug), [session.lastOutcome.value]);
+  const asked = useLoading((signal) => service.ask(lab.slug, signal), [session.lastOutcome.value]);
   const [answered, setAnswered] = useState<{ after: unknown; quiz: Built<Quiz> }>();
   const answer = async ({ id, fingerprint }: QuizQuestion, text: string) => {
     const quiz = await service.answer(lab.slug, { id, fingerprint, answer: text });
-    setAnswered({ after: asked, quiz });
+    if (asked.status === 'loaded') setAnswered({ after: asked.value, quiz });
   };
   return (
     <Loaded from={asked} waiting="Running your code to make the questions…">
       {(initial) => {
-        const quiz = answered?.after === asked ? answered.quiz : initial;
+        const quiz = answered?.after === initial ? answered.quiz : initial;
         if (quiz.kind === 'problems') return <BuildProblems problems={quiz.problems} />;
         const { runs, questions } = quiz.value;
         const waiting = new Set(

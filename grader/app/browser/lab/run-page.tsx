@@ -17,7 +17,7 @@ export function RunPage({ route, session }: RunPageProps) {
   const { lab, run } = route;
   const { backend, loadSteering } = useApp();
   const loading = useLoading(
-    () => Promise.all([import('../viewer.tsx'), backend.replay(lab, run)]),
+    (signal) => Promise.all([import('../viewer.tsx'), backend.replay(lab, run, signal)]),
     [session.revision.value],
   );
   const [selection, setSelection] = useState<{ data: RunPageData; event: number }>();
@@ -47,6 +47,9 @@ export function RunPage({ route, session }: RunPageProps) {
                 <a class="button quiet" href={hrefOf({ page: 'lab', lab })}>
                   ← Back to the lab
                 </a>
+                <span class="muted" role="status">
+                  {loading.status === 'loaded' && loading.isStale && 'Replaying on your new code…'}
+                </span>
                 {data.shrunk !== undefined && (
                   <a class="button" href={hrefOf({ ...route, run: { ...run, isShrunk: false } })}>
                     View the whole run

@@ -19,7 +19,8 @@ export async function request(
 
 const ENDED = 'The server of this page has ended. Start it again in the terminal.';
 
-const call = async (path: string, body?: unknown) => (await request(path, body)).json();
+const call = async (path: string, body?: unknown, signal?: AbortSignal) =>
+  (await request(path, body, signal)).json();
 
 export async function connectToServer(): Promise<Backend> {
   return {
@@ -29,9 +30,9 @@ export async function connectToServer(): Promise<Backend> {
     start: (lab) => call(`labs/${lab}/start`, {}),
     test,
     readHint: (lab, hint) => call(`labs/${lab}/hints`, hint),
-    replay: (lab, run) => call(`labs/${lab}/replay`, run),
+    replay: (lab, run, signal) => call(`labs/${lab}/replay`, run, signal),
     questions: {
-      ask: (lab) => call(`labs/${lab}/questions`, {}),
+      ask: (lab, signal) => call(`labs/${lab}/questions`, {}, signal),
       answer: (lab, attempt) => call(`labs/${lab}/answers`, attempt),
     },
     watch(lab, listener) {

@@ -1,19 +1,13 @@
-/** Tests and replays a student's work as `lab test` and `lab view` do, but returns data. */
+/** Tests a student's work as `lab test` does, but returns data. */
 import { join } from 'node:path';
-import type { Built, RunChoice, TestOptions, TestOutcome } from '../../grader/app/backend.ts';
+import type { TestOptions, TestOutcome } from '../../grader/app/backend.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { isCutOff } from '../../grader/results/report.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
-import { runPageData } from '../../grader/viewer/run/convert.ts';
-import type { RunPageData } from '../../grader/viewer/run/data.ts';
 import { describeStubs } from '../grading/stubs.ts';
 import { failuresIn, TYPE_CHECK_WAIT_MS } from '../grading/test-run.ts';
 import { resultWithin, typecheck } from '../grading/typecheck.ts';
-import { chooseRun } from '../runs/choose-run.ts';
-import { pageOptionsOf } from '../runs/page.ts';
 import { updateSavedSchedules } from '../runs/schedules.ts';
-import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { rememberedReferences, requireScenario } from '../workspace/select.ts';
 import { changeState, recordReport } from '../workspace/state.ts';
@@ -48,25 +42,5 @@ export async function testForPage(
     return { report, stubs, typeErrors: await resultWithin(types, TYPE_CHECK_WAIT_MS) };
   } finally {
     typeCheck.abort();
-  }
-}
-
-export function replayForPage(
-  ui: Ui,
-  { slug }: Lab,
-  { scenario, seed, isShrunk }: RunChoice,
-): Promise<Built<RunPageData>> {
-  return unlessUnbuilt(async () => {
-    const run = await chooseRun(slug, scenario, { seed, shrunk: isShrunk });
-    return runPageData(await pageOptionsOf(ui, run));
-  });
-}
-
-export async function unlessUnbuilt<Value>(run: () => Promise<Value>): Promise<Built<Value>> {
-  try {
-    return { kind: 'built', value: await run() };
-  } catch (error) {
-    if (error instanceof SubmissionProblems) return { kind: 'problems', problems: error.problems };
-    throw error;
   }
 }

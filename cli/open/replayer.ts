@@ -1,0 +1,49 @@
+/**
+ * The entry point of the process in which `replays.ts` runs a student's code. It has the server's
+ * working directory, and so its workspace.
+ */
+import type { Built, RunChoice } from '../../grader/app/backend.ts';
+import { explain } from '../../grader/grading/replay.ts';
+import { LabLoadError } from '../../grader/lab/load-error.ts';
+import { serveProcessJobs } from '../../grader/os/worker-process.ts';
+import { runPageData } from '../../grader/viewer/run/convert.ts';
+import { chooseRun } from '../runs/choose-run.ts';
+import { pageOptionsOf } from '../runs/page.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { findLab, rememberedReferences } from '../workspace/select.ts';
+import { findWorkspace, startedFolder } from '../workspace/workspace.ts';
+import { unlessUnbuilt } from './built.ts';
+
+export type ReplayJob =
+  | {
+      readonly type: 'page';
+      readonly lab: string;
+      readonly run: RunChoice;
+      readonly command: string;
+    }
+  | { readonly type: 'sheet'; readonly lab: string };
+
+/** An error loses its class between processes, so one that is the student's is sent as a result. */
+export type ReplayResult<Value> =
+  | Built<Value>
+  | { readonly kind: 'refused'; readonly message: string };
+
+async function perform(job: ReplayJob): Promise<unknown> {
+  if (job.type === 'page') {
+    const { scenario, seed, isShrunk } = job.run;
+    const run = await chooseRun(job.lab, scenario, { seed, shrunk: isShrunk });
+    return runPageData(await pageOptionsOf(job, run));
+  }
+  const [root, lab] = [findWorkspace(), await findLab(job.lab).load()];
+  const submission = startedFolder(root, lab);
+  return explain({ lab: lab.slug, submission, uses: rememberedReferences(root, lab) });
+}
+
+serveProcessJobs(async (job: ReplayJob): Promise<ReplayResult<unknown>> => {
+  try {
+    return await unlessUnbuilt(() => perform(job));
+  } catch (error) {
+    if (!(error instanceof UsageError || error instanceof LabLoadError)) throw error;
+    return { kind: 'refused', message: error.message };
+  }
+});

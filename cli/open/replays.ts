@@ -1,0 +1,54 @@
+/**
+ * Replays a student's code in a process of its own. In the server's, an endless loop would stop every
+ * page for as long as its time limit, and an endless allocation would end the server.
+ */
+import { join } from 'node:path';
+import type { Built } from '../../grader/app/backend.ts';
+import { BYTES_PER_MB } from '../../grader/os/limits.ts';
+import { OUT_OF_MEMORY, WorkerProcess } from '../../grader/os/worker-process.ts';
+import type { QuestionSheet } from '../../grader/questions/sheet.ts';
+import { SIMULATION_FLAGS } from '../../grader/realm/flags.ts';
+import type { RunPageData } from '../../grader/viewer/run/data.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { ROOT } from '../workspace/root.ts';
+import type { ReplayJob, ReplayResult } from './replayer.ts';
+
+const MEMORY_MB_MAX = 2048;
+
+interface Values {
+  readonly page: RunPageData;
+  readonly sheet: QuestionSheet;
+}
+
+/** Ends the process when `signal` aborts. @throws {UsageError} for a job that cannot be done */
+export async function replayApart<Job extends ReplayJob>(
+  job: Job,
+  signal: AbortSignal,
+): Promise<Built<Values[Job['type']]>> {
+  signal.throwIfAborted();
+  const worker = new WorkerProcess<Job, ReplayResult<Values[Job['type']]>>({
+    file: join(ROOT, 'dist', 'cli', 'open', 'replayer.js'),
+    execArgv: [`--max-old-space-size=${MEMORY_MB_MAX}`, ...SIMULATION_FLAGS],
+    rssBytesMax: MEMORY_MB_MAX * BYTES_PER_MB,
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+  });
+  const kill = () => worker.kill();
+  signal.addEventListener('abort', kill);
+  process.once('exit', kill);
+  const outcome = await worker.run(job);
+  kill();
+  process.off('exit', kill);
+  if (outcome.type === 'error') throw new Error(outcome.stack);
+  if (outcome.type === 'lost') {
+    const how =
+      outcome.cause === OUT_OF_MEMORY
+        ? `took more than ${MEMORY_MB_MAX} MB`
+        : `ended with ${outcome.cause}`;
+    throw new UsageError({
+      what: `the process that replays your code ${how}`,
+      todo: 'test the lab, which says why',
+    });
+  }
+  if (outcome.result.kind === 'refused') throw new UsageError(outcome.result.message);
+  return outcome.result;
+}
