@@ -10,11 +10,12 @@ import {
 } from '../../grader/authoring/export-record.ts';
 import { applyUpdate, planUpdate, type Update } from '../../grader/authoring/export-update.ts';
 import { course } from '../../grader/lab/catalog.ts';
-import { isOnServers, type Lab } from '../../grader/lab/lab.ts';
+import { isOnServers } from '../../grader/lab/lab.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { entryLines } from '../terminal/ui.ts';
+import { loadLabsToHandOut } from '../workspace/hand-out.ts';
 import { requireInstructorCopy, requireSolution } from '../workspace/root.ts';
 import { findLab, splitList } from '../workspace/select.ts';
 import { displayPath, newBackupFolder } from '../workspace/workspace.ts';
@@ -48,7 +49,7 @@ export const command = defineCommand({
     const audience = earlier?.audience ?? (forGrading ? 'grader' : 'students');
     const named = splitList(options.labs);
     const isAll = options.labs === undefined && earlier === undefined;
-    const labs = await loadLabs(
+    const labs = await loadLabsToHandOut(
       isAll ? course.map(({ slug }) => slug) : [...(earlier?.labs ?? []), ...named],
     );
     const slugs = labs.map(({ slug }) => slug);
@@ -113,20 +114,6 @@ function requireExport(folder: string): ExportRecord {
   }
   const what = `${JSON.stringify(folder)} was not made by lab export`;
   throw new UsageError({ what, todo: 'give an exported course, or leave out --update' });
-}
-
-/** @throws {UsageError} if there is no lab, or one is built on a lab that is not among them */
-async function loadLabs(slugs: readonly string[]): Promise<Lab[]> {
-  if (slugs.length === 0)
-    throw new UsageError({ what: '--labs names no lab', todo: 'name some, or leave it out' });
-  const labs = await Promise.all([...new Set(slugs)].map((slug) => findLab(slug).load()));
-  for (const lab of labs) {
-    const missing = (lab.uses ?? []).filter((slug) => !slugs.includes(slug));
-    if (missing.length === 0) continue;
-    const what = `${lab.slug} is built on ${missing.join(', ')}, which is not among the labs`;
-    throw new UsageError({ what, todo: `add it: --labs ${[...missing, ...slugs].join(',')}` });
-  }
-  return labs;
 }
 
 const firstSteps = (target: string, audience: ExportRecord['audience']) =>

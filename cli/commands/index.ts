@@ -34,6 +34,7 @@ export const commands = {
   new: () => import('./new.ts'),
   check: () => import('./check.ts'),
   export: () => import('./export.ts'),
+  site: () => import('./site.ts'),
   pack: () => import('./pack.ts'),
   'seed-set': () => import('./seed-set.ts'),
   'check-history': () => import('./check-history.ts'),

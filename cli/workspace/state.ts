@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
+import { type BestPoints, raiseBestPoints } from '../../grader/results/best-points.ts';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { backUpDamagedFile, trySave, warnOfDamage } from './damage.ts';
@@ -14,8 +15,7 @@ import { displayPath } from './workspace.ts';
 
 export interface LabState {
   startedAt?: string;
-  /** The best points so far: for the whole lab in one grading, by part, and by scenario. */
-  best: { lab: number; parts: Record<string, number>; scenarios: Record<string, number> };
+  best: BestPoints;
   /** The last value of `--with-reference`. */
   reference?: string;
   lastFailure?: { scenario: string; seed: number };
@@ -178,11 +178,5 @@ export function recordReport(state: State, report: Report, countsAsScore: boolea
   state.last = report.lab;
   const scenarios = report.parts.flatMap((p) => p.scenarios);
   recordFailures(lab, scenarios);
-  if (!countsAsScore) return;
-  const raise = (scores: Record<string, number>, name: string, points: number) => {
-    scores[name] = Math.max(scores[name] ?? 0, points);
-  };
-  for (const { id, earned } of scenarios) raise(lab.best.scenarios, id, earned);
-  for (const { id, earned } of report.parts) raise(lab.best.parts, id, earned);
-  lab.best.lab = Math.max(lab.best.lab, report.earned);
+  if (countsAsScore) raiseBestPoints(lab.best, report);
 }

@@ -1,8 +1,9 @@
 /** A plain static host on 127.0.0.1, for tests of pages. Like GitHub Pages, it sets no special headers. */
 import { once } from 'node:events';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { extname } from 'node:path';
+import { extname, join } from 'node:path';
 
 /** A site must work below any path. */
 const PREFIX = '/course/';
@@ -39,4 +40,13 @@ export async function hostFiles(files: ReadonlyMap<string, Buffer>): Promise<Sta
     served,
     close: () => server.close().closeAllConnections(),
   };
+}
+
+/** The files of a folder, by their paths with `/`. */
+export function filesBelow(folder: string): Map<string, Buffer> {
+  return new Map(
+    readdirSync(folder, { recursive: true, encoding: 'utf8' })
+      .filter((name) => statSync(join(folder, name)).isFile())
+      .map((name) => [name.replaceAll('\\', '/'), readFileSync(join(folder, name))]),
+  );
 }

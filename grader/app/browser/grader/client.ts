@@ -1,7 +1,8 @@
 /** The grader as a page uses it. Pages get this module from `load.ts`. */
+import { problemReport } from '../../../grading/assemble.ts';
 import { gradeLoaded } from '../../../grading/grade-loaded.ts';
 import type { RunnerGradeOptions } from '../../../grading/options.ts';
-import type { Report } from '../../../results/report.ts';
+import type { BuildProblem, Report } from '../../../results/report.ts';
 import type { Runner } from '../../../runners/runner.ts';
 import type { WorkerAnswer } from '../../../runners/simulation/jobs.ts';
 import { type Death, type WorkerHost, WorkerPool } from '../../../runners/simulation/pool.ts';
@@ -25,6 +26,10 @@ export async function grade(submission: Submission, options: BrowserGradeOptions
   const readFile = (name: string) => options.files?.[name];
   return gradeLoaded(lab, { runner, hash: submission.loaded.hash, readFile }, options);
 }
+
+/** The report on a submission that does not build. */
+export const reportProblems = async (lab: string, problems: readonly BuildProblem[]) =>
+  problemReport(await loadLab(lab), problems);
 
 /** The caller must close it. */
 export const openRunner = (submission: Submission): Runner =>

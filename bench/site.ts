@@ -1,0 +1,98 @@
+/**
+ * ▲ The static site needs at most 300 kB before its editor loads, and shows the first verdict within
+ * 3 s of a cold load from localhost. Measured in Chromium, each time in a new profile.
+ * Run: npm run bench -- site
+ */
+import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { Browser } from 'playwright-core';
+import { buildSite } from '../grader/app/site/build.ts';
+import { course } from '../grader/lab/catalog.ts';
+import { solutionFolder } from '../grader/os/paths.ts';
+import { CHROMIUM, launch, NO_CHROMIUM } from '../grader/testing/chromium.ts';
+import { hostFiles } from '../grader/testing/static-host.ts';
+
+const VISITS = 3;
+const BAR_KB = 300;
+const BAR_MS = 3000;
+
+type Site = ReadonlyMap<string, Buffer>;
+
+/** The real time of a step, and the CPU time of all processes of the browser. */
+async function timed(browser: Browser, step: () => Promise<unknown>) {
+  const devtools = await browser.newBrowserCDPSession();
+  const cpuMs = async () => {
+    const { processInfo } = await devtools.send('SystemInfo.getProcessInfo');
+    return new Map(processInfo.map(({ id, cpuTime }) => [id, 1000 * cpuTime]));
+  };
+  const [before, startMs] = [await cpuMs(), performance.now()];
+  await step();
+  const realMs = performance.now() - startMs;
+  const used = [...(await cpuMs())].map(([id, ms]) => ms - (before.get(id) ?? 0));
+  return { realMs, cpuMs: used.reduce((sum, ms) => sum + ms, 0) };
+}
+
+/** Opens the front page, waits for the verdicts on the skeleton, and then solves the lab. */
+async function visit(browser: Browser, site: Site) {
+  const host = await hostFiles(site);
+  const page = await browser.newPage({ viewport: { width: 1400, height: 860 } });
+  page.setDefaultTimeout(0);
+  const skeleton = await timed(browser, async () => {
+    await page.goto(host.url, { waitUntil: 'commit' });
+    await page.waitForSelector('.broken-rule');
+  });
+  await page.getByRole('textbox', { name: 'payments.ts' }).press('ControlOrMeta+a');
+  const untilVerdict = [...new Set(host.served)];
+  const solution = readFileSync(join(solutionFolder('payments'), 'payments.ts'), 'utf8');
+  const edit = await timed(browser, async () => {
+    await page.keyboard.insertText(solution);
+    await page.keyboard.press('ControlOrMeta+s');
+    await page.waitForSelector('.notice.success');
+  });
+  await page.waitForEvent('requestfinished', { timeout: 2000 }).catch(() => {});
+  await page.close();
+  host.close();
+  return { skeleton, edit, untilVerdict, all: [...new Set(host.served)] };
+}
+
+function formatSize(site: Site, paths: readonly string[]): string {
+  const files = paths.flatMap((path) => site.get(path) ?? []);
+  const kilobytes = (all: readonly Buffer[]) => (Buffer.concat(all).length / 1000).toFixed(0);
+  return `${kilobytes(files)} kB, ${kilobytes(files.map((file) => gzipSync(file)))} kB with gzip`;
+}
+
+function formatTimes(times: readonly Awaited<ReturnType<typeof timed>>[]): string {
+  const median = (key: 'realMs' | 'cpuMs') =>
+    times
+      .map((time) => time[key])
+      .sort((a, b) => a - b)
+      [times.length >> 1]?.toFixed(0);
+  return `${median('realMs')} ms, ${median('cpuMs')} ms of CPU`;
+}
+
+async function main(): Promise<void> {
+  const site = await buildSite({ slugs: course.map(({ slug }) => slug), scratchFolder: tmpdir() });
+  const browser = await launch();
+  const visits = [];
+  try {
+    for (let i = 0; i < VISITS; i++) visits.push(await visit(browser, site));
+  } finally {
+    await browser.close();
+  }
+  const { untilVerdict = [], all = [] } = visits[0] ?? {};
+  const editorAt = untilVerdict.findIndex((path) => path.startsWith('chunks/editor'));
+  const rows = {
+    'before the editor loads': `${formatSize(site, untilVerdict.slice(0, editorAt))}   (bar ${BAR_KB} kB)`,
+    'first verdict, without the editor': formatSize(site, untilVerdict.toSpliced(editorAt, 1)),
+    'first verdict, with the editor': formatSize(site, untilVerdict),
+    'with compiler and type checker': formatSize(site, all),
+    'cold load to the first verdict': `${formatTimes(visits.map(({ skeleton }) => skeleton))}   (bar ${BAR_MS} ms)`,
+    'first edit to its verdict': formatTimes(visits.map(({ edit }) => edit)),
+  };
+  for (const [name, figure] of Object.entries(rows)) console.log(`${name.padEnd(36)}${figure}`);
+}
+
+if (CHROMIUM === undefined) console.log(NO_CHROMIUM);
+else await main();

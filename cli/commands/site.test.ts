@@ -1,0 +1,41 @@
+/** What `lab site` refuses before it builds. `tests/e2e/site.browser.test.ts` tests the site. */
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { createUi } from '../terminal/ui.ts';
+import { command } from './site.ts';
+
+/** Runs the command in a folder that has a file `notes.txt`, which must be all that it has afterwards. */
+async function refusalOf(name: string, labs?: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'faultlab-site-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'notes.txt'), 'mine');
+  const error = await Promise.resolve(
+    command.run(createUi(), { folder: join(folder, name), labs }),
+  ).catch(String);
+  expect(readdirSync(folder)).toEqual(['notes.txt']);
+  return String(error).replace(/".*faultlab-site-\w+[\\/]*/, '"');
+}
+
+test('a folder with other files is left alone', async () => {
+  expect(await refusalOf('')).toMatchInlineSnapshot(`
+    "UsageError: "" is not empty, and holds no site
+      do: give a new folder, or one that lab site has written"
+  `);
+  expect(await refusalOf('notes.txt')).toMatchInlineSnapshot(`
+    "UsageError: "notes.txt" is a file
+      do: give a new folder, or one that lab site has written"
+  `);
+});
+
+test('a lab needs the labs that it is built on', async () => {
+  expect(await refusalOf('site', 'kv-raft')).toMatchInlineSnapshot(`
+    "UsageError: kv-raft is built on raft, which is not among the labs
+      do: add it: --labs raft,kv-raft"
+  `);
+  expect(await refusalOf('site', ',')).toMatchInlineSnapshot(`
+    "UsageError: --labs names no lab
+      do: name some, or leave it out"
+  `);
+});

@@ -1,0 +1,85 @@
+/** `lab site <folder>`: writes the course as static files, in which students work with a browser alone. */
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { missingPackages } from '../../grader/app/site/packages.ts';
+import { course } from '../../grader/lab/catalog.ts';
+import { isSimulated } from '../../grader/lab/lab.ts';
+import { plural } from '../../grader/results/text.ts';
+import { defineCommand } from '../command.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { StatusLine } from '../terminal/progress.ts';
+import { entryLines } from '../terminal/ui.ts';
+import { loadLabsToHandOut } from '../workspace/hand-out.ts';
+import { requireInstructorCopy } from '../workspace/root.ts';
+import { splitList } from '../workspace/select.ts';
+import { displayPath, findWorkspace } from '../workspace/workspace.ts';
+
+/** Marks a folder as a site, whose files the next build may replace. */
+const MARKER_FILE = '.faultlab-site';
+
+export const command = defineCommand({
+  summary: 'write the course as a static site, with an editor and the grader',
+  arguments: { folder: { type: 'required', help: 'a new folder, or an earlier site' } },
+  options: { labs: { type: 'text', value: 'labs', help: 'the labs to include (default: all)' } },
+  async run(ui, { folder, ...options }) {
+    requireInstructorCopy('lab site');
+    requireSiteFolder(folder);
+    const all = course.map(({ slug }) => slug);
+    const labs = await loadLabsToHandOut(
+      options.labs === undefined ? all : splitList(options.labs),
+    );
+    requirePackages();
+
+    const { buildSite } = await import('../../grader/app/site/build.ts');
+    const status = new StatusLine();
+    const files = await buildSite({
+      slugs: all.filter((slug) => labs.some((lab) => lab.slug === slug)),
+      scratchFolder: join(findWorkspace(), '.lab'),
+      onStep: (step) => status.show(() => step, { atOnce: true }),
+    }).finally(() => status.clear());
+    writeSite(resolve(folder), files);
+
+    const megabytes = [...files.values()].reduce((sum, { length }) => sum + length, 0) / 1e6;
+    const handoutCount = labs.filter((lab) => !isSimulated(lab)).length;
+    const note = `only the handout of ${plural(handoutCount, 'lab')} on servers or about TLA+`;
+    ui.out(
+      `${plural(labs.length, 'lab')}, ${files.size} files, ${megabytes.toFixed(0)} MB: ${displayPath(resolve(folder))}`,
+      ...(handoutCount > 0 ? entryLines('note', note) : []),
+      ...entryLines('then', 'put the folder on any static host; to try it here, run in it:'),
+      ...entryLines('', 'python3 -m http.server --bind 127.0.0.1'),
+    );
+    return 0;
+  },
+});
+
+function requireSiteFolder(folder: string): void {
+  if (!existsSync(resolve(folder))) return;
+  const todo = 'give a new folder, or one that lab site has written';
+  const name = JSON.stringify(folder);
+  if (!statSync(resolve(folder)).isDirectory())
+    throw new UsageError({ what: `${name} is a file`, todo });
+  const entries = readdirSync(resolve(folder));
+  if (entries.includes(MARKER_FILE) || entries.every((entry) => entry === '.git')) return;
+  throw new UsageError({ what: `${name} is not empty, and holds no site`, todo });
+}
+
+function requirePackages(): void {
+  const missing = missingPackages();
+  if (missing.length === 0) return;
+  throw new UsageError({
+    what: 'a site needs an editor and compilers, which are not installed',
+    todo: `npm install --save-dev --save-exact ${missing.join(' ')}`,
+  });
+}
+
+/** Replaces the site's own files and folders, and keeps others such as `CNAME`. */
+function writeSite(folder: string, files: ReadonlyMap<string, Buffer>): void {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, MARKER_FILE), 'lab site has written this folder.\n');
+  for (const entry of new Set([...files.keys()].map((name) => name.replace(/\/.*/, ''))))
+    rmSync(join(folder, entry), { recursive: true, force: true });
+  for (const [name, contents] of files) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), contents);
+  }
+}

@@ -1,0 +1,54 @@
+/** The questions of `lab explain` in a static site. Answers are a file of the lab, as in a terminal. */
+import {
+  ANSWERS_FILE,
+  type AnswersFile,
+  parseAnswers,
+  withTry,
+} from '../../../questions/answers.ts';
+import { answerProblemOf } from '../../../questions/question.ts';
+import type { QuestionSheet } from '../../../questions/sheet.ts';
+import type { Backend, Built } from '../../backend.ts';
+import { quizOf } from '../../quiz.ts';
+import type { Programs } from './programs.ts';
+import type { SiteStorage } from './storage.ts';
+
+export function createQuestions(storage: SiteStorage, programs: Programs): Backend['questions'] {
+  /** The last sheet of each lab. Making one takes many runs, which an answer must not wait for. */
+  const sheets = new Map<string, Built<QuestionSheet>>();
+
+  async function makeSheet(lab: string): Promise<Built<QuestionSheet>> {
+    const sources = await programs.sourcesOf(lab);
+    const sheet = await programs.run(sources, (worker) => worker.call('questions', undefined));
+    sheets.set(lab, sheet);
+    return sheet;
+  }
+
+  function answersTo(lab: string): AnswersFile {
+    const parsed = parseAnswers(storage.edits(lab)[ANSWERS_FILE] ?? '', lab);
+    return 'answers' in parsed ? parsed.answers : { version: 1, lab, answers: {} };
+  }
+
+  return {
+    async ask(lab) {
+      const sheet = await makeSheet(lab);
+      if (sheet.kind === 'problems') return sheet;
+      return { kind: 'built', value: quizOf(sheet.value, answersTo(lab)) };
+    },
+
+    async answer(lab, { id, fingerprint, answer }) {
+      const sheet = sheets.get(lab) ?? (await makeSheet(lab));
+      if (sheet.kind === 'problems') return sheet;
+      const question = sheet.value.questions.find(
+        (q) => q.id === id && q.fingerprint === fingerprint,
+      );
+      if (question === undefined)
+        throw new Error('This question has changed with your code. Reload the page.');
+      const problem = answerProblemOf(question, answer);
+      if (problem !== undefined)
+        throw new Error(`${JSON.stringify(answer)} does not count as a try: ${problem}.`);
+      const answers = withTry(answersTo(lab), question, answer);
+      storage.setFile(lab, ANSWERS_FILE, `${JSON.stringify(answers, null, 2)}\n`);
+      return { kind: 'built', value: quizOf(sheet.value, answers) };
+    },
+  };
+}

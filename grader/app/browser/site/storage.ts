@@ -1,0 +1,116 @@
+/**
+ * A student's files and progress in the browser's `localStorage`. Each file has a key of its own, and
+ * only files that differ from the skeleton are stored.
+ */
+import { signal } from '@preact/signals';
+import type { BestPoints } from '../../../results/best-points.ts';
+import type { Progress } from '../../backend.ts';
+import type { TextFiles } from '../../site/data.ts';
+
+export interface StoredProgress extends Progress {
+  track?: string | undefined;
+  last?: string | undefined;
+  started: string[];
+  labs: Record<string, { best: BestPoints; hints: Record<string, number> }>;
+}
+
+/** The sites of one owner share an origin on GitHub Pages, so keys begin with the site's path. */
+const PREFIX = `faultlab ${new URL('.', document.baseURI).pathname} `;
+const PROGRESS_KEY = `${PREFIX}progress-1`;
+const WORK_PREFIX = `${PREFIX}work/`;
+
+const folderKeyOf = (lab: string) => `${WORK_PREFIX}${lab}/`;
+const labOfKey = (key: string) => key.slice(WORK_PREFIX.length).replace(/\/.*/, '');
+
+export class SiteStorage {
+  /** Values that the browser has refused to store. They last until the tab is closed. */
+  readonly #unsaved = new Map<string, string>();
+  readonly #revisions = signal<Readonly<Record<string, number>>>({});
+
+  constructor() {
+    addEventListener('storage', ({ key }) => {
+      if (key?.startsWith(WORK_PREFIX)) this.markChanged(labOfKey(key));
+    });
+    addEventListener('beforeunload', (event) => {
+      if ([...this.#unsaved.keys()].some((key) => key !== PROGRESS_KEY)) event.preventDefault();
+    });
+  }
+
+  /** Counts the changes to the files of a lab that did not come from this tab's editor. */
+  revisionOf(lab: string): number {
+    return this.#revisions.value[lab] ?? 0;
+  }
+
+  markChanged(lab: string): void {
+    this.#revisions.value = { ...this.#revisions.value, [lab]: this.revisionOf(lab) + 1 };
+  }
+
+  /** The labs in which the student has changed or added a file. */
+  editedLabs(): string[] {
+    return [...new Set(this.#keysBelow(WORK_PREFIX).map(labOfKey))];
+  }
+
+  edits(lab: string): TextFiles {
+    const prefix = folderKeyOf(lab);
+    return Object.fromEntries(
+      this.#keysBelow(prefix).map((key) => [key.slice(prefix.length), this.#get(key) ?? '']),
+    );
+  }
+
+  /**
+   * Without a text, the file is the skeleton's again.
+   * @throws {Error} if the browser refuses. The text is then kept in memory.
+   */
+  setFile(lab: string, name: string, text: string | undefined): void {
+    if (this.#set(folderKeyOf(lab) + name, text)) return;
+    throw new Error(
+      'the storage of this browser is full or switched off. Download your work before you leave.',
+    );
+  }
+
+  progress(): StoredProgress {
+    const empty: StoredProgress = { started: [], labs: {} };
+    try {
+      return { ...empty, ...JSON.parse(this.#get(PROGRESS_KEY) ?? '{}') };
+    } catch {
+      return empty; // A test brings the points back.
+    }
+  }
+
+  changeProgress(change: (progress: StoredProgress) => void): void {
+    const progress = this.progress();
+    change(progress);
+    this.#set(PROGRESS_KEY, JSON.stringify(progress));
+  }
+
+  #keysBelow(prefix: string): string[] {
+    const stored = ifAllowed(() => Object.keys(localStorage)) ?? [];
+    const keys = new Set([...stored, ...this.#unsaved.keys()]);
+    return [...keys].filter((key) => key.startsWith(prefix)).sort();
+  }
+
+  #get(key: string): string | undefined {
+    return this.#unsaved.get(key) ?? ifAllowed(() => localStorage.getItem(key)) ?? undefined;
+  }
+
+  /** Returns whether the value will outlast the tab. */
+  #set(key: string, value: string | undefined): boolean {
+    this.#unsaved.delete(key);
+    try {
+      if (value === undefined) localStorage.removeItem(key);
+      else localStorage.setItem(key, value);
+    } catch {
+      if (value !== undefined) this.#unsaved.set(key, value);
+    }
+    return !this.#unsaved.has(key);
+  }
+}
+
+/** A browser that blocks cookies throws at any use of `localStorage`. */
+function ifAllowed<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,52 @@
+/** A function that runs in a Web Worker of its own: the worker's side, and the page's. */
+
+type Reply<Result> = { readonly result: Result } | { readonly error: string };
+
+/** Makes this worker answer each request with the result of `tool`, one after another. */
+export function serveTool<Request, Result>(tool: (request: Request) => Promise<Result>): void {
+  const reply = (message: Reply<Result>) => postMessage(message);
+  let last = Promise.resolve();
+  addEventListener('message', ({ data }: MessageEvent<Request>) => {
+    last = last
+      .then(() => tool(data))
+      .then((result) => reply({ result }))
+      .catch((error: Error) => reply({ error: error.message }));
+  });
+}
+
+/** The worker is started at the first use, and anew after any error. */
+export class ToolWorker<Request, Result> {
+  readonly #path: string;
+  readonly #name: string;
+  readonly #pending: ((reply: Reply<Result>) => void)[] = [];
+  #worker: Worker | undefined;
+
+  /** `name` begins an error message: `The compiler`. */
+  constructor({ path, name }: { readonly path: string; readonly name: string }) {
+    this.#path = path;
+    this.#name = name;
+  }
+
+  start(): Worker {
+    if (this.#worker !== undefined) return this.#worker;
+    const worker = new Worker(this.#path, { type: 'module' });
+    worker.onmessage = ({ data }: MessageEvent<Reply<Result>>) =>
+      'error' in data ? this.#fail(data.error) : this.#pending.shift()?.(data);
+    worker.onerror = ({ message }) => this.#fail(message || 'it could not be loaded');
+    this.#worker = worker;
+    return worker;
+  }
+
+  async run(request: Request): Promise<Result> {
+    this.start().postMessage(request);
+    const reply = await new Promise<Reply<Result>>((resolve) => this.#pending.push(resolve));
+    if ('result' in reply) return reply.result;
+    throw new Error(`${this.#name} has stopped: ${reply.error}. Your work is kept; try again.`);
+  }
+
+  #fail(error: string): void {
+    this.#worker?.terminate();
+    this.#worker = undefined;
+    for (const answer of this.#pending.splice(0)) answer({ error });
+  }
+}

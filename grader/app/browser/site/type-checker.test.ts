@@ -1,0 +1,51 @@
+/** The editor must not mark what `tsc` accepts: every reference solution and every skeleton. */
+import { expect, test } from 'vitest';
+import { course } from '../../../lab/catalog.ts';
+import { isSimulated, type SimulatedLab } from '../../../lab/lab.ts';
+import { readText } from '../../../os/files.ts';
+import { givenFile, isGraderFixture, labFolder, solutionFolder } from '../../../os/paths.ts';
+import { filesBelow } from '../../../testing/static-host.ts';
+import type { Work } from '../../site/data.ts';
+import { declarations } from '../../site/tools.ts';
+
+function workOf(lab: SimulatedLab, folder: string): Work {
+  const { slug, given, uses = [] } = lab;
+  const files = Object.fromEntries([
+    ...[...filesBelow(folder)].map(([name, bytes]) => [name, bytes.toString()]),
+    ...given.map((name) => [name, readText(givenFile(slug, name))]),
+  ]);
+  return { lab: { slug, layout: lab, uses, scenarioIds: [], skeleton: {} }, files };
+}
+
+test('finds no error in correct code, and marks a wrong argument', { tags: ['long'] }, async () => {
+  const { createTypeChecker } = await import('./type-checker.ts');
+  const check = createTypeChecker(declarations());
+  const labs = (await Promise.all(course.map(({ load }) => load()))).filter(isSimulated);
+  const problems = labs.flatMap((lab) =>
+    [solutionFolder(lab.slug), `${labFolder(lab.slug)}/skeleton`].flatMap((folder) => {
+      const used = labs.filter(({ slug }) => lab.uses?.includes(slug));
+      const sources = {
+        ...workOf(lab, folder),
+        used: used.map((other) => workOf(other, solutionFolder(other.slug))),
+      };
+      return Object.keys(sources.files)
+        .filter(
+          (name) => name.endsWith('.ts') && !isGraderFixture(name) && !lab.given.includes(name),
+        )
+        .flatMap((name) =>
+          check({ sources, name }).map(({ message }) => `${folder}/${name}: ${message}`),
+        );
+    }),
+  );
+  expect(problems).toEqual([]);
+
+  const { lab } = workOf(labs[0] as SimulatedLab, solutionFolder('payments'));
+  const text = `import { sleep } from 'faultlab/node';\nsleep('1');`;
+  expect(check({ sources: { lab, files: { 'a.ts': text }, used: [] }, name: 'a.ts' })).toEqual([
+    {
+      from: text.indexOf("'1'"),
+      to: text.indexOf(');'),
+      message: "Argument of type 'string' is not assignable to parameter of type 'number'.",
+    },
+  ]);
+});

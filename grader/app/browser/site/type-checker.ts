@@ -1,0 +1,92 @@
+/**
+ * Finds type errors in files in memory, with the settings of `tsconfig.json`. It uses TypeScript 6,
+ * because version 7 is a native program.
+ */
+import ts from 'typescript-6';
+import type { TypeProblem } from '../../backend.ts';
+import { NODE_API_FILE, type Sources, type TextFiles } from '../../site/data.ts';
+
+export interface TypeCheck {
+  readonly sources: Sources;
+  /** The file of the lab to report on. */
+  readonly name: string;
+}
+
+/** The simulated globals of `realm/globals.ts`. Node's own types would promise far more. */
+const GLOBALS = `
+declare module 'faultlab';
+interface SymbolConstructor { readonly dispose: unique symbol }
+declare namespace NodeJS {
+  interface Timeout {
+    ref(): this; unref(): this; hasRef(): boolean; refresh(): this; close(): this;
+    [Symbol.toPrimitive](): number; [Symbol.dispose](): void;
+  }
+  type Immediate = Timeout;
+}
+declare function setTimeout<A extends unknown[]>(callback: (...args: A) => void, ms?: number, ...args: A): NodeJS.Timeout;
+declare function setTimeout(callback: (_: void) => void, ms?: number): NodeJS.Timeout;
+declare const setInterval: typeof setTimeout;
+declare function setImmediate<A extends unknown[]>(callback: (...args: A) => void, ...args: A): NodeJS.Immediate;
+declare function setImmediate(callback: (_: void) => void): NodeJS.Immediate;
+declare function clearTimeout(timer: NodeJS.Timeout | string | number | undefined): void;
+declare const clearInterval: typeof clearTimeout;
+declare const clearImmediate: typeof clearTimeout;
+declare function queueMicrotask(callback: () => void): void;
+declare const performance: { now(): number; readonly timeOrigin: number };
+declare const crypto: { randomUUID(): string; getRandomValues<T extends ArrayBufferView>(array: T): T };
+declare const console: Record<
+  'log' | 'info' | 'debug' | 'warn' | 'error' | 'trace' | 'dir' | 'dirxml' | 'table' | 'assert' |
+  'group' | 'groupCollapsed' | 'groupEnd',
+  (...values: unknown[]) => void
+>;
+`;
+
+const OPTIONS: ts.CompilerOptions = {
+  target: ts.ScriptTarget.ES2023,
+  module: ts.ModuleKind.ESNext,
+  moduleResolution: ts.ModuleResolutionKind.Bundler,
+  paths: { 'faultlab/node': [`/${NODE_API_FILE}`] },
+  types: [],
+  strict: true,
+  noUncheckedIndexedAccess: true,
+  noFallthroughCasesInSwitch: true,
+  verbatimModuleSyntax: true,
+  erasableSyntaxOnly: true,
+  allowImportingTsExtensions: true,
+  skipLibCheck: true,
+  noEmit: true,
+};
+
+export function createTypeChecker(declarations: TextFiles): (check: TypeCheck) => TypeProblem[] {
+  const texts = new Map<string, string>([['/globals.d.ts', GLOBALS]]);
+  const put = (folder: string, files: TextFiles) => {
+    for (const [name, text] of Object.entries(files)) texts.set(`${folder}/${name}`, text);
+  };
+  put('', declarations);
+  let checkedPath = '';
+  const service = ts.createLanguageService({
+    getCompilationSettings: () => OPTIONS,
+    getCurrentDirectory: () => '/',
+    getDefaultLibFileName: () => '/lib.es2023.d.ts',
+    getScriptFileNames: () => ['/globals.d.ts', checkedPath],
+    // A text is its own version, so a file is parsed again only if it has changed.
+    getScriptVersion: (path) => texts.get(path) ?? '',
+    getScriptSnapshot: (path) =>
+      texts.has(path) ? ts.ScriptSnapshot.fromString(texts.get(path) ?? '') : undefined,
+    fileExists: (path) => texts.has(path),
+    readFile: (path) => texts.get(path),
+  });
+  return ({ sources, name }) => {
+    for (const { lab, files } of [sources, ...sources.used]) put(`/work/${lab.slug}`, files);
+    checkedPath = `/work/${sources.lab.slug}/${name}`;
+    const syntactic = service.getSyntacticDiagnostics(checkedPath);
+    // After a syntax error, type errors are mostly its echoes.
+    const diagnostics =
+      syntactic.length > 0 ? syntactic : service.getSemanticDiagnostics(checkedPath);
+    return diagnostics.map(({ start = 0, length = 0, messageText }) => ({
+      from: start,
+      to: start + length,
+      message: ts.flattenDiagnosticMessageText(messageText, '\n'),
+    }));
+  };
+}

@@ -1,0 +1,72 @@
+/** The files behind the editor of a static site. */
+import { ANSWERS_FILE } from '../../../questions/answers.ts';
+import type { TypeProblem, WorkFiles } from '../../backend.ts';
+import { SITE_PATHS } from '../../site/data.ts';
+import { isSkeleton, type Programs } from './programs.ts';
+import type { SiteStorage } from './storage.ts';
+import { ToolWorker } from './tool-worker.ts';
+import type { TypeCheck } from './type-checker.ts';
+
+const ARCHIVE_NAME = 'faultlab-work.zip';
+
+export function createWorkFiles(storage: SiteStorage, programs: Programs): WorkFiles {
+  const typeChecker = new ToolWorker<TypeCheck, TypeProblem[]>({
+    path: SITE_PATHS.typesWorker,
+    name: 'The type checker',
+  });
+  return {
+    async read(slug) {
+      const { lab, files } = await programs.sourcesOf(slug);
+      return Object.entries(files)
+        .filter(([name]) => name !== ANSWERS_FILE)
+        .map(([name, text]) => ({ name, text, isGiven: lab.layout.given.includes(name) }));
+    },
+
+    async write(slug, { name, text }) {
+      const { lab } = await programs.sourcesOf(slug);
+      programs.prepare();
+      storage.setFile(slug, name, text === lab.skeleton[name] ? undefined : text);
+    },
+
+    async typeErrors(slug, name) {
+      const sources = await programs.sourcesOf(slug);
+      // Somebody who only reads need not download TypeScript.
+      return isSkeleton(sources) ? [] : typeChecker.run({ sources, name });
+    },
+
+    async reset(slug) {
+      for (const name of Object.keys(storage.edits(slug))) storage.setFile(slug, name, undefined);
+    },
+
+    async download() {
+      const { strToU8, zipSync } = await import('fflate');
+      // Opening a lab starts it. Its bare skeleton must not overwrite work where the zip is unpacked.
+      const { last } = storage.progress();
+      const edited = storage.editedLabs();
+      const entries: Record<string, Uint8Array> = {};
+      for (const slug of edited.length === 0 && last !== undefined ? [last] : edited) {
+        for (const [name, text] of Object.entries(await filesOf(slug)))
+          entries[`work/${slug}/${name}`] = strToU8(text);
+      }
+      saveAs(
+        ARCHIVE_NAME,
+        new Blob([new Uint8Array(zipSync(entries))], { type: 'application/zip' }),
+      );
+    },
+  };
+
+  /** If the site no longer has the lab, or cannot be reached, the student's own files still count. */
+  function filesOf(slug: string) {
+    return programs.sourcesOf(slug).then(
+      ({ files }) => files,
+      () => storage.edits(slug),
+    );
+  }
+}
+
+function saveAs(name: string, blob: Blob): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(blob);
+  link.download = name;
+  link.click();
+}

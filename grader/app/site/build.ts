@@ -1,0 +1,116 @@
+/**
+ * Builds the course as static files. Everything about a lab, even its list of scenarios, is taken
+ * from the copy that `lab export` gives to students. So a site has no hidden part and no solution.
+ */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { studentFiles } from '../../authoring/export.ts';
+import { compileModule, importCompiled } from '../../lab/compile-module.ts';
+import { withCurrentNames } from '../../lab/deprecated.ts';
+import { isSimulated, type Lab, type SimulatedLab, scenariosOf } from '../../lab/lab.ts';
+import { LabLoadError } from '../../lab/load-error.ts';
+import { decodeText, writeAtomically } from '../../os/files.ts';
+import { ROOT } from '../../os/root.ts';
+import { bundleApp } from '../bundle.ts';
+import { bundleGrader } from '../bundle-grader.ts';
+import { contentFiles } from '../content.ts';
+import { bundleSources } from './bundle-sources.ts';
+import { SITE_PATHS, type SiteLab } from './data.ts';
+import { licenceText } from './packages.ts';
+import { toolFiles } from './tools.ts';
+
+type Files = ReadonlyMap<string, Buffer>;
+
+export interface SiteOptions {
+  /** The labs, with all that they use. The first one is the front page. */
+  readonly slugs: readonly string[];
+  /** The labs are compiled below this folder, so that they find the packages of their workspace. */
+  readonly scratchFolder: string;
+  readonly onStep?: (description: string) => void;
+}
+
+const ENTRY = join(ROOT, 'grader', 'app', 'browser', 'site', 'main.tsx');
+
+/**
+ * Returns the contents of each file, by its path.
+ * @throws {LabLoadError} if a lab does not work as students get it, or not in a browser
+ */
+export async function buildSite({ slugs, scratchFolder, onStep }: SiteOptions): Promise<Files> {
+  const exported = studentFiles({ labs: slugs, references: [] });
+  onStep?.('compiling the labs');
+  const { labs, grader } = await compileLabs(exported, { slugs, scratchFolder });
+  const site = new Map(grader);
+  const add = (files: Files) => {
+    for (const [path, contents] of files) site.set(path, contents);
+  };
+  for (const lab of labs.filter(isSimulated)) add(await labFiles(siteLabOf(lab, exported)));
+  onStep?.('rendering the handouts and the manual');
+  add(await contentFiles({ labs, files: exported }));
+  onStep?.('bundling the editor and the compilers');
+  add(await bundleApp({ entry: ENTRY }));
+  add(await toolFiles());
+  // Without the first of these, GitHub Pages passes a branch through Jekyll.
+  return site.set('.nojekyll', Buffer.alloc(0)).set('LICENSES.txt', Buffer.from(licenceText()));
+}
+
+const folderOf = (slug: string, exported: Files) =>
+  exported.has(`outages/${slug}/lab.ts`) ? `outages/${slug}` : `labs/${slug}`;
+
+/** Loads each exported lab, and bundles the simulated ones with the grader. */
+async function compileLabs(exported: Files, { slugs, scratchFolder }: SiteOptions) {
+  mkdirSync(scratchFolder, { recursive: true });
+  const root = mkdtempSync(join(scratchFolder, 'site-'));
+  try {
+    for (const [name, contents] of exported)
+      if (/^(labs|outages)\//.test(name)) writeAtomically(join(root, name), contents);
+    const sourceOf = (slug: string) => `${folderOf(slug, exported)}/lab.ts`;
+    const labs: Lab[] = [];
+    for (const slug of slugs) {
+      const compiled = await compileModule(root, sourceOf(slug));
+      labs.push(
+        withCurrentNames((await importCompiled(compiled, join(root, `${slug}.mjs`))) as Lab),
+      );
+    }
+    const simulated = labs.filter(isSimulated).map(({ slug }) => slug);
+    const grader = await bundleGrader(
+      new Map(simulated.map((slug) => [slug, join(root, sourceOf(slug))])),
+    );
+    return { labs, grader };
+  } catch (error) {
+    if (!(error instanceof LabLoadError)) throw error;
+    const problems = error.message.replaceAll(/^\S*?\/site-\w+\//gm, '');
+    throw new LabLoadError(`${problems}\n  do: correct the lab, or leave it out with --labs`);
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+}
+
+function siteLabOf(lab: SimulatedLab, exported: Files): SiteLab {
+  const { slug, entry, program, given, sealed, shipped, uses = [] } = lab;
+  const folder = folderOf(slug, exported);
+  const prefix = `${folder}/skeleton/`;
+  const skeleton = new Map<string, Buffer>();
+  for (const [path, contents] of exported)
+    if (path.startsWith(prefix)) skeleton.set(path.slice(prefix.length), contents);
+  // For a given file, the grader's own copy wins.
+  for (const name of given) {
+    const contents = exported.get(`${folder}/${name}`);
+    if (contents !== undefined) skeleton.set(name, contents);
+  }
+  return {
+    slug,
+    layout: { entry, program, given, sealed, shipped },
+    uses,
+    scenarioIds: scenariosOf(lab).map(({ id }) => id),
+    skeleton: Object.fromEntries([...skeleton].map(([name, bytes]) => [name, decodeText(bytes)])),
+  };
+}
+
+async function labFiles(lab: SiteLab): Promise<Files> {
+  const json = (value: unknown) => Buffer.from(JSON.stringify(value));
+  const files = new Map([[SITE_PATHS.lab(lab.slug), json(lab)]]);
+  if (lab.uses.length > 0) return files;
+  const skeleton = await bundleSources({ lab, files: lab.skeleton, used: [] }, build);
+  return files.set(SITE_PATHS.skeleton(lab.slug), json(skeleton));
+}

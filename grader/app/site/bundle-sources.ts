@@ -1,0 +1,40 @@
+/** Bundles a student's work for a browser from texts in memory, with either build of esbuild. */
+import { join, resolve } from 'node:path';
+import { compile, type Toolchain } from '../../bundler/compile.ts';
+import type { BundleResult } from '../../bundler/loaded-bundle.ts';
+import { loadSimulated } from '../../submission/simulated.ts';
+import type { Sources } from './data.ts';
+
+/** These folders exist only as keys. */
+const workFolderOf = (slug: string) => resolve('/work', slug);
+const skeletonFolderOf = (slug: string) => resolve('/skeletons', slug);
+
+export function bundleSources(sources: Sources, build: Toolchain['build']): Promise<BundleResult> {
+  const texts = new Map<string, string>();
+  for (const { lab, files } of [sources, ...sources.used]) {
+    for (const [name, text] of Object.entries(files))
+      texts.set(join(workFolderOf(lab.slug), name), text);
+    for (const [name, text] of Object.entries(lab.skeleton))
+      texts.set(join(skeletonFolderOf(lab.slug), name), text);
+  }
+  const toolchain: Toolchain = {
+    build,
+    isFile: (path) => texts.has(path),
+    read: (path) => texts.get(path) ?? '',
+  };
+  const { slug, layout } = sources.lab;
+  return loadSimulated(layout, {
+    folder: workFolderOf(slug),
+    target: 'browser',
+    // Given files cannot be edited here, so those of a used lab need no replacing.
+    uses: Object.fromEntries(
+      sources.used.map(({ lab }) => [lab.slug, { folder: workFolderOf(lab.slug), given: {} }]),
+    ),
+    givenFile: (name) => join(skeletonFolderOf(slug), name),
+    async load(options) {
+      const result = await compile(options, toolchain);
+      // The hash tells submissions apart in stored reports, and a browser stores none.
+      return 'problems' in result ? result : { loaded: { ...result.compiled, hash: '' } };
+    },
+  });
+}

@@ -1,0 +1,42 @@
+/** The files that only a static site has. `build.ts` writes them, and `browser/site/` reads them. */
+import type { LabLayout } from '../../submission/simulated.ts';
+
+export const SITE_PATHS = {
+  lab: (slug: string) => `site/labs/${slug}.json`,
+  /** The skeleton as a bundle, so that the first test does not wait for the compiler. */
+  skeleton: (slug: string) => `site/skeletons/${slug}.json`,
+  compilerWorker: 'site/compiler-worker.js',
+  esbuild: 'site/esbuild.wasm',
+  typesWorker: 'site/types-worker.js',
+  /** The declarations of the language and of `faultlab/node`, as {@link TextFiles}. */
+  declarations: 'site/declarations.json',
+} as const;
+
+/** Texts by their names, which have `/` between folders. */
+export type TextFiles = Readonly<Record<string, string>>;
+
+/** A simulated lab, as far as editing and compiling need it. */
+export interface SiteLab {
+  readonly slug: string;
+  readonly layout: LabLayout;
+  /** The slugs of the labs that it imports from. */
+  readonly uses: readonly string[];
+  readonly scenarioIds: readonly string[];
+  /** What `lab start` would copy. */
+  readonly skeleton: TextFiles;
+}
+
+/** A student's work on one lab. */
+export interface Work {
+  readonly lab: SiteLab;
+  /** The skeleton with the student's changes. */
+  readonly files: TextFiles;
+}
+
+/** The work on a lab, and on the labs that it uses. */
+export interface Sources extends Work {
+  readonly used: readonly Work[];
+}
+
+/** The name of `faultlab/node` among the declarations. */
+export const NODE_API_FILE = 'node.ts';

@@ -1,0 +1,49 @@
+/** The compiler and the type checker of a site. Each runs in a Web Worker, and loads at the first edit. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { readText } from '../../os/files.ts';
+import { ROOT } from '../../os/root.ts';
+import { NODE_API_FILE, SITE_PATHS, type TextFiles } from './data.ts';
+import { packageFolderOf } from './packages.ts';
+
+export async function toolFiles(): Promise<Map<string, Buffer>> {
+  const [compilerWorker, typesWorker] = await Promise.all([
+    bundleWorker('compiler-worker.ts'),
+    bundleWorker('types-worker.ts'),
+  ]);
+  return new Map([
+    [SITE_PATHS.compilerWorker, compilerWorker],
+    [SITE_PATHS.esbuild, readFileSync(join(packageFolderOf('esbuild-wasm'), 'esbuild.wasm'))],
+    [SITE_PATHS.typesWorker, typesWorker],
+    [SITE_PATHS.declarations, Buffer.from(JSON.stringify(declarations()))],
+  ]);
+}
+
+async function bundleWorker(name: string): Promise<Buffer> {
+  const { outputFiles } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: [join(ROOT, 'grader', 'app', 'browser', 'site', name)],
+    bundle: true,
+    format: 'esm',
+    target: 'es2022',
+    alias: { 'node:path': 'pathe' },
+    minify: true,
+    write: false,
+    logLevel: 'silent',
+  });
+  return Buffer.concat(outputFiles.map(({ contents }) => contents));
+}
+
+/** The library of ES2023 with all that it refers to, and the API of a node. */
+export function declarations(): TextFiles {
+  const files = new Map([[NODE_API_FILE, readText(join(ROOT, 'grader', 'node.ts'))]]);
+  const libraries = new Set(['es2023']);
+  for (const library of libraries) {
+    const name = `lib.${library}.d.ts`;
+    const text = readText(join(packageFolderOf('typescript-6'), 'lib', name));
+    files.set(name, text);
+    for (const [, other = ''] of text.matchAll(/<reference lib="(.+?)"/g)) libraries.add(other);
+  }
+  return Object.fromEntries(files);
+}

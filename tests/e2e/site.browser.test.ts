@@ -1,0 +1,223 @@
+/** `lab site` as an instructor runs it, and the site as a student uses it, on a plain static host. */
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { unzipSync } from 'fflate';
+import type { Browser, BrowserContext, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
+import { filesBelow, hostFiles, type StaticHost } from '../../grader/testing/static-host.ts';
+import { LONG, lab, temporaryFolder } from './shell.ts';
+
+const WAIT_MS = 200_000;
+const SECRET = 'a scenario that students must not see';
+
+const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const instructor = temporaryFolder();
+const student = temporaryFolder();
+const solutionOf = (slug: string, name: string) =>
+  readFileSync(join(solutionFolder(slug), name), 'utf8');
+
+function write(path: string, contents: string | Uint8Array): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, contents);
+}
+
+/** A workspace with a lab of the instructor's own, which has a hidden part and a solution. */
+function writeCourse(root: string): void {
+  const echo = join(root, 'labs', 'echo');
+  write(join(root, 'package.json'), '{"name": "faultlab"}');
+  cpSync(join(ROOT, 'grader', 'testdata', 'echo', 'skeleton'), join(echo, 'skeleton'), {
+    recursive: true,
+  });
+  const definition = readFileSync(join(ROOT, 'grader', 'testdata', 'echo', 'lab.ts'), 'utf8');
+  const withHidden = definition.replace(/ {2}\],\n\}\);\n$/, '...hidden]});');
+  write(join(echo, 'lab.ts'), `import hidden from './hidden.ts';\n${withHidden}`);
+  const scenario = `{ id: 'H1', title: '${SECRET}', points: 1, nodes: 1, lookAt: 'why?', run() {} }`;
+  write(
+    join(echo, 'hidden.ts'),
+    `export default [{ id: 'H', title: '${SECRET}', scenarios: [${scenario}] }];`,
+  );
+  write(
+    join(echo, 'README.md'),
+    '# Echo\n\n[Parts](hidden.ts), [answer](../../solutions/echo/echo.ts)\n',
+  );
+  write(join(root, 'solutions', 'echo', 'echo.ts'), `export default '${SECRET}';`);
+}
+
+// In this order: each test goes on from the one before.
+describe('lab site', LONG, () => {
+  let site: Map<string, Buffer>;
+
+  beforeAll(async () => {
+    const cwd = instructor();
+    writeCourse(cwd);
+    write(join(cwd, 'site', '.faultlab-site'), '');
+    write(join(cwd, 'site', 'CNAME'), 'course.example');
+    write(join(cwd, 'site', 'content', 'labs', 'withdrawn.json'), '{}');
+    await lab('site site --labs echo,kv-server,payments,raft,kv-raft,postgres-lag', { cwd });
+    site = filesBelow(join(cwd, 'site'));
+  }, LONG.timeout);
+
+  test('replaces an earlier site, and keeps what is not part of it', () => {
+    expect(site.has('CNAME')).toBe(true);
+    expect(site.has('content/labs/withdrawn.json')).toBe(false);
+  });
+
+  test('has no hidden part and no solution', async () => {
+    await lab('start echo', { cwd: instructor() });
+    expect(await lab('test echo H', { cwd: instructor() })).toContain(SECRET);
+    const filesWith = (text: string) =>
+      [...site.keys()].filter((name) => site.get(name)?.includes(text));
+    expect(filesWith('a text comes back while other nodes are cut off')).toContain(
+      'grader/lab-echo.js',
+    );
+    expect(filesWith(SECRET)).toEqual([]);
+    expect(filesWith('The key names the payment, not the attempt, so it')).toEqual([]);
+    expect(filesWith(instructor())).toEqual([]);
+  });
+
+  describe.skipIf(skipped)(`in a browser${skipped}`, () => {
+    let browser: Browser;
+    let context: BrowserContext;
+    let page: Page;
+    let host: StaticHost;
+    const problems: string[] = [];
+
+    beforeAll(async () => {
+      host = await hostFiles(site);
+      browser = await launch();
+      context = await browser.newContext({ viewport: { width: 1400, height: 860 } });
+      context.setDefaultTimeout(WAIT_MS);
+      context.on('weberror', (error) => problems.push(error.error().message));
+      context.on(
+        'request',
+        (request) => request.url().includes(new URL(host.url).host) || problems.push(request.url()),
+      );
+      page = await context.newPage();
+    }, LONG.timeout);
+
+    afterAll(async () => {
+      await browser?.close();
+      host?.close();
+      expect(problems).toEqual([]);
+    });
+
+    const button = (name: string) => page.getByRole('button', { name, exact: true });
+    const sees = (text: string | RegExp, where = page) =>
+      where.getByText(text).filter({ visible: true }).first().waitFor();
+    const openLab = (slug: string) => page.goto(`${host.url}#/labs/${slug}`);
+
+    /** Replaces the text of a file in the editor, and asks for a test. */
+    async function save(name: string, text: string): Promise<void> {
+      await button(name).click();
+      await page.getByRole('textbox', { name }).press('ControlOrMeta+a');
+      await page.keyboard.insertText(text);
+      await page.keyboard.press('ControlOrMeta+s');
+    }
+
+    const payments = solutionOf('payments', 'payments.ts');
+
+    test('the front page is the first lab, which is tested without any compiler', async () => {
+      await page.goto(host.url);
+      await page.waitForSelector('[data-scenario="A1"] .broken-rule');
+      await button('Hint').click();
+      await sees('Hint 1 of 3');
+      expect(host.served.filter((path) => /^site\/[^/]+$/.test(path))).toEqual([]);
+    });
+
+    test('a syntax error is named by its line, and a type error is marked', async () => {
+      await save('payments.ts', payments.replace('const key =', 'const key = = '));
+      await sees('payments.ts:7:');
+      await save('payments.ts', payments.replace("BANK, 'charge'", "BANK, 'chrage'"));
+      await page.locator('.cm-lintRange-error', { hasText: 'chrage' }).waitFor();
+    });
+
+    test('an endless loop is named by its line, and the page goes on', async () => {
+      await save('payments.ts', payments.replace('return await shop', 'void key; // '));
+      await sees(/did not return, and was at payments\.ts:8:/);
+    });
+
+    test('a failure is shown as a run', async () => {
+      await save(
+        'payments.ts',
+        payments.replace('...payment, key }', '...payment, key: crypto.randomUUID() }'),
+      );
+      await sees('40 / 100 points');
+      await page.waitForSelector('[data-scenario="A3"] .broken-rule');
+      await page.getByRole('link', { name: 'View the run' }).click();
+      await page.waitForSelector('.row.fail.chosen');
+      await page.goBack();
+    });
+
+    test('the first lab is solved, and is there in another tab', async () => {
+      await save('payments.ts', payments);
+      await sees('All scenarios pass.');
+      const other = await context.newPage();
+      await other.goto(host.url);
+      await sees('100 / 100 points', other);
+      await page.bringToFront();
+      await save('payments.ts', `// from the first tab\n${payments}`);
+      await sees('// from the first tab', other);
+      await other.close();
+    });
+
+    test('part A of kv-server is solved', async () => {
+      await page.getByRole('link', { name: 'A key-value server and a lock', exact: true }).click();
+      for (const name of ['server.ts', 'client.ts', 'storage.ts'])
+        await save(name, solutionOf('kv-server', name));
+      await page.locator('.part h3', { hasText: /A server\s*15\/15$/ }).waitFor();
+    });
+
+    test('a question is answered', async () => {
+      await button('Questions').click();
+      const question = page.locator('.quiz-question', { has: page.getByRole('radio') }).first();
+      await question.getByRole('radio').first().check();
+      await question.getByText('Check').click();
+      await question.getByRole('status').filter({ hasText: /\w/ }).waitFor();
+    });
+
+    test('the download gets the same points from lab test, and its answer counts', async () => {
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        button('Download').click(),
+      ]);
+      const cwd = student();
+      write(join(cwd, 'package.json'), '{"name": "faultlab"}');
+      for (const [name, contents] of Object.entries(unzipSync(readFileSync(await download.path()))))
+        write(join(cwd, name), contents);
+      expect(await lab('test payments', { cwd })).toContain('100/100');
+      await lab('test kv-server A', { cwd });
+      expect(existsSync(join(cwd, 'work', 'kv-server', 'explain.json'))).toBe(true);
+    });
+
+    test('a lab is built on the student’s own earlier one', async () => {
+      await openLab('kv-raft');
+      await sees('kv-raft is built on your raft, which is still the skeleton');
+      await openLab('raft');
+      await save('raft.ts', solutionOf('raft', 'raft.ts'));
+      await openLab('kv-raft');
+      await page.waitForSelector('.broken-rule');
+    });
+
+    test('the instructor’s own lab runs, and a lab on servers has its handout', async () => {
+      await openLab('echo');
+      await page.waitForSelector('[data-scenario="A1"] .broken-rule');
+      await openLab('postgres-lag');
+      await sees('This lab needs real servers');
+    });
+
+    test('with full storage, the student is warned and can still test', async () => {
+      await openLab('payments');
+      await sees('All scenarios pass.');
+      await page.evaluate(`for (let size = 2 ** 23, i = 0; size >= 1; i++)
+        try { localStorage.setItem(i, 'x'.repeat(size)); } catch { size /= 2; }`);
+      await save(
+        'payments.ts',
+        payments.replace('const key =', `throw new Error('${'unsaved '.repeat(9)}');\nconst key =`),
+      );
+      await sees('payments.ts was not saved: the storage of this browser is full');
+      await sees(/Error: unsaved unsaved/);
+    });
+  });
+});
