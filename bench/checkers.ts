@@ -7,8 +7,10 @@
  *
  * Run: npm run bench -- checkers
  */
-import { kvReader, readOperations, registerReader } from '../grader/checkers/formats/objects.ts';
+
+import { kvReader, registerReader } from '../grader/checkers/formats/objects.ts';
 import { readHistory } from '../grader/checkers/formats/read.ts';
+import { readOperations } from '../grader/checkers/formats/reader.ts';
 import { checkLinearizability, partition } from '../grader/checkers/linearizability/check.ts';
 import { versionedKv } from '../grader/checkers/models.ts';
 import {

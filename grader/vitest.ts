@@ -1,7 +1,7 @@
 /**
  * Presents a lab as vitest tests, one per scenario, for editors that run tests: `npx vitest run
  * labs/raft` grades `work/raft`. Scenarios run in the test's own process, so breakpoints in a
- * student's files work.
+ * student's files work. Importing this module also adds the matchers for histories to `expect`.
  */
 import { existsSync } from 'node:fs';
 import inspector from 'node:inspector';
@@ -14,7 +14,15 @@ import { solutionFolder } from './os/paths.ts';
 import { findWorkspace, stateFile } from './os/workspace.ts';
 import type { Finding } from './results/report.ts';
 import { openLoaded } from './runners/simulation/open.ts';
+import { type HistoryMatchers, historyMatchers } from './store-testing/matchers.ts';
 import { loadSubmission } from './submission/load.ts';
+
+declare module 'vitest' {
+  // biome-ignore lint/suspicious/noExplicitAny: the parameters must be those of Vitest's declaration
+  interface Assertion<T = any> extends HistoryMatchers {}
+}
+
+expect.extend(historyMatchers);
 
 /** Defines the tests of a lab, or one skipped test with a hint if the lab has not been started. */
 export async function labAsTests(

@@ -67,6 +67,7 @@ const API = [
   ...entries('grader/servers/systems', 'api.ts').filter((path) => existsSync(join(root, path))),
   'grader/vitest.ts',
   'labs/kit/index.ts',
+  'grader/store-testing/index.ts',
   'grader/tla/index.ts',
 ];
 

@@ -1,8 +1,11 @@
 /** `lab check-history FILE… --model M`: checks history files, whichever tool recorded them. */
+import { resolve } from 'node:path';
+import { writeAtomically } from '../../grader/os/files.ts';
 import { defineCommand } from '../command.ts';
 import { checkInWorker } from '../histories/check-in-worker.ts';
-import { CHECK_HISTORY_OPTIONS } from '../histories/request.ts';
+import { CHECK_HISTORY_OPTIONS, nameOf, STANDARD_INPUT } from '../histories/request.ts';
 import { UsageError } from '../terminal/errors.ts';
+import type { Ui } from '../terminal/ui.ts';
 
 /** With several files, the first of these codes that any file produced is the exit code. */
 const EXIT_CODES_BY_PRIORITY = [1, 2, 3, 0];
@@ -12,14 +15,18 @@ const INDENTED_COLUMNS = 78;
 
 export const command = defineCommand({
   summary: 'judge histories, wherever they were recorded',
-  arguments: { files: { type: 'some', help: "JSON lines, or Jepsen's EDN, JSON or log" } },
+  arguments: {
+    files: { type: 'some', help: "JSON lines, or Jepsen's EDN, JSON or log; - for standard input" },
+  },
   options: CHECK_HISTORY_OPTIONS,
   async run(ui, { files, ...options }) {
+    requireUsable(files, options.html);
     const [file, ...others] = files;
     if (file !== undefined && others.length === 0) {
       const result = await checkInWorker(file, options);
       if ('problem' in result) throw new UsageError(result.problem);
       ui.out(...result.lines);
+      if (options.html !== undefined) savePage(ui, options.html, result.page);
       return result.code;
     }
     const codes: number[] = [];
@@ -29,9 +36,41 @@ export const command = defineCommand({
       else if (options.json) {
         const verdict = JSON.parse(result.lines.join('\n')) as object;
         ui.out(JSON.stringify({ file: path, ...verdict }));
-      } else ui.out(`${path}:`, ...result.lines.map((line) => `  ${line}`.trimEnd()));
+      } else ui.out(`${nameOf(path)}:`, ...result.lines.map((line) => `  ${line}`.trimEnd()));
       codes.push('problem' in result ? 2 : result.code);
     }
     return EXIT_CODES_BY_PRIORITY.find((code) => codes.includes(code)) ?? 0;
   },
 });
+
+function requireUsable(files: readonly string[], html: string | undefined): void {
+  if (files.filter((file) => file === STANDARD_INPUT).length > 1)
+    throw new UsageError({ what: 'standard input can be read only once', todo: 'give - once' });
+  if (html === undefined) return;
+  if (files.length > 1) {
+    const what = `--html draws one history, and ${files.length} files were given`;
+    throw new UsageError({ what, todo: 'run the command for each' });
+  }
+  // A forgotten value would make the name of a history the name of the page.
+  if (!/\.html?$/i.test(html) || files.some((file) => resolve(file) === resolve(html))) {
+    const what = `--html would write the page to ${JSON.stringify(html)}`;
+    throw new UsageError({
+      what,
+      todo: 'give a new name that ends in .html, such as history.html',
+    });
+  }
+}
+
+/** The note goes to stderr, so that stdout is the verdict alone. */
+function savePage(ui: Ui, file: string, page: string | undefined): void {
+  if (page === undefined) {
+    ui.err('lab: no page was written, as the check did not end');
+    return;
+  }
+  try {
+    writeAtomically(file, page);
+  } catch (error) {
+    throw new UsageError({ what: (error as Error).message, todo: 'give --html another file' });
+  }
+  ui.err(`Page: ${file}`);
+}

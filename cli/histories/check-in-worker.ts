@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { defaultMemoryLimitMb } from '../../grader/os/limits.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import { runInThread } from '../../grader/os/worker-thread.ts';
-import { type CheckHistoryOptions, type HistoryOutput, undecidedOutput } from './request.ts';
+import { StatusLine } from '../terminal/progress.ts';
+import {
+  type CheckHistoryOptions,
+  type HistoryOutput,
+  nameOf,
+  undecidedOutput,
+} from './request.ts';
 import type { HistoryJob } from './thread.ts';
 
 /** The memory that a thread needs before it has read anything. */
@@ -14,7 +20,8 @@ export async function checkInWorker(
   options: CheckHistoryOptions,
 ): Promise<HistoryOutput> {
   const { timeout: timeoutSeconds, memory: memoryMb = defaultMemoryLimitMb() } = options;
-  const outcome = await runInThread<HistoryJob, HistoryOutput>(
+  const status = new StatusLine();
+  const outcome = await runInThread<HistoryJob, HistoryOutput, string>(
     {
       file: join(ROOT, 'dist', 'cli', 'histories', 'thread.js'),
       heapMb: memoryMb,
@@ -22,7 +29,8 @@ export async function checkInWorker(
       timeoutMs: timeoutSeconds && timeoutSeconds * 1000,
     },
     { file, options },
-  );
+    (text) => status.show(() => `${nameOf(file)}: ${text}`),
+  ).finally(() => status.clear());
   if (outcome.type === 'result') return outcome.result;
   const [limit, option] =
     outcome.limit === 'memory'

@@ -1,17 +1,18 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { judgeFile } from './judge.ts';
 import type { CheckHistoryOptions } from './request.ts';
 
 /** The command's output and exit code for a history that is given as a string. */
-function check(text: string, options: CheckHistoryOptions): string {
+async function check(text: string | Buffer, options: CheckHistoryOptions): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
   const file = join(folder, 'history');
   writeFileSync(file, text);
-  const output = judgeFile(file, options);
+  const output = await judgeFile(file, options);
   rmSync(folder, { recursive: true });
   if ('problem' in output) return output.problem.replaceAll(file, 'history');
   return [...output.lines, `exit ${output.code}`].join('\n');
@@ -30,7 +31,7 @@ const operation = (overrides: object) =>
     ...overrides,
   });
 
-test('in a Jepsen log of etcd, a failed compare-and-set has observed another value', () => {
+test('in a Jepsen log of etcd, a failed compare-and-set has observed another value', async () => {
   const events = [
     '0 :invoke :write 7',
     '0 :ok :write 7',
@@ -38,31 +39,30 @@ test('in a Jepsen log of etcd, a failed compare-and-set has observed another val
     '1 :fail :cas [7 8]',
   ];
   const etcdLog = events.map((event) => `INFO  jepsen.util - ${event}`).join('\n');
-  expect(check(events.join('\n'), { model: 'register' })).toMatch(/^✓ linearizable/);
-  expect(check(etcdLog, { model: 'register' })).toMatchInlineSnapshot(`
+  expect(await check(events.join('\n'), { model: 'register' })).toMatch(/^✓ linearizable/);
+  expect(await check(etcdLog, { model: 'register' })).toMatchInlineSnapshot(`
     "✗ not linearizable
-      p1's change 7 to 8 → refused at #4 does not show p0's write 7 at #2, which had
-      been acknowledged before it began.
+      p1's change 7 to 8 → refused at line 4 does not show p0's write 7 at line 2,
+      which had been acknowledged before it began.
 
       p0  ├─────1─────┤
       p1                          ├─────2─────┤
 
-      1  p0  write 7  #1 – #2
-      2  p1  change 7 to 8 → refused  #3 – #4  <
+      1  p0  write 7  line 1 – line 2
+      2  p1  change 7 to 8 → refused  line 3 – line 4  <
 
-      It would be legal if it had begun by #2.
-      Times are events of the file, counted from #1.
+      It would be legal if it had begun by line 2.
     exit 1"
   `);
 });
 
-test('JSON lines: a stale read', () => {
+test('JSON lines: a stale read', async () => {
   const text = [
     operation({ f: 'put', asked: '1', callAt: 0.5, returnAt: 1.25 }),
     operation({ client: 'c2', f: 'put', asked: '2', callAt: 2, returnAt: 3 }),
     operation({ client: 'c3', answered: '1', callAt: 3.5, returnAt: 4 }),
   ].join('\n');
-  expect(check(text, { model: 'kv' })).toMatchInlineSnapshot(`
+  expect(await check(text, { model: 'kv' })).toMatchInlineSnapshot(`
     "✗ not linearizable (key x)
       c3's get x → "1" at 4 is stale: c2's put x "2" at 3 had been acknowledged
       before it began, at 3.5.
@@ -76,33 +76,34 @@ test('JSON lines: a stale read', () => {
       3  c3  get x → "1"  3.5 – 4  <
 
       It would be legal if it had begun by 3.
+      In the file: lines 1, 2, 3.
     exit 1"
   `);
 });
 
-test('transactions: what is ruled out, by what, and what still holds', () => {
+test('transactions: what is ruled out, by what, and what still holds', async () => {
   const text = readFileSync(join(ROOT, 'grader/checkers/testdata/write-skew.edn'), 'utf8');
-  expect(check(text, { model: 'list-append' })).toMatchSnapshot();
+  expect(await check(text, { model: 'list-append' })).toMatchSnapshot();
   const consistency = 'snapshot-isolation';
-  expect(check(text, { model: 'list-append', consistency })).toMatchSnapshot();
+  expect(await check(text, { model: 'list-append', consistency })).toMatchSnapshot();
 });
 
-test('sequential consistency, where linearizability is broken', () => {
+test('sequential consistency, where linearizability is broken', async () => {
   const text = [
     operation({ f: 'put', asked: '1', callAt: 0.5, returnAt: 1.25 }),
     operation({ client: 'c2', f: 'put', asked: '2', callAt: 2, returnAt: 3 }),
     operation({ client: 'c3', answered: '1', callAt: 3.5, returnAt: 4 }),
   ].join('\n');
   const consistency = 'sequential';
-  expect(check(text, { model: 'kv', consistency })).toMatchInlineSnapshot(`
+  expect(await check(text, { model: 'kv', consistency })).toMatchInlineSnapshot(`
     "✓ sequentially consistent: 3 operations
     exit 0"
   `);
 });
 
-test('a consistency that the model does not have', () => {
+test('a consistency that the model does not have', async () => {
   const options = { model: 'rw-register', consistency: 'serialisable' };
-  expect(check(operation({ f: 'read' }), options)).toMatchInlineSnapshot(`
+  expect(await check(operation({ f: 'read' }), options)).toMatchInlineSnapshot(`
     "this model is not judged by consistency "serialisable"; did you mean serializable?
       allowed: strict-serializable, strong-snapshot-isolation,
                strong-session-serializable, strong-session-snapshot-isolation,
@@ -145,7 +146,7 @@ test.each<[string, string, CheckHistoryOptions, string]>([
     ['a', 'b', 'a']
       .map((key, i) => {
         const f = i === 2 ? 'read' : 'write';
-        return operation({ f, key, asked: i, answered: 0, callAt: 3 * i, returnAt: 3 * i + 1 });
+        return operation({ f, key, asked: i, answered: i % 2, callAt: 3 * i, returnAt: 3 * i + 1 });
       })
       .join('\n'),
     { model: 'register' },
@@ -275,8 +276,8 @@ test.each<[string, string, CheckHistoryOptions, string]>([
     { model: 'register' },
     '? undecided: none of the 1 operation succeeded, so there is nothing to judge',
   ],
-])('%s', (_, text, options, expected) => {
-  const [first] = check(text, options).split('\n');
+])('%s', async (_, text, options, expected) => {
+  const [first] = (await check(text, options)).split('\n');
   expect(first).toBe(expected);
 });
 
@@ -293,20 +294,20 @@ test.each([
     'a read that saw less than another, and more than it could',
     `1 :invoke :read nil\n${log('0 add 1', '0 add 2')}\n1 :ok :read [2]`,
   ],
-])('a set: %s', (_, text) => {
-  expect(check(text, { model: 'set' })).toMatchSnapshot();
+])('a set: %s', async (_, text) => {
+  expect(await check(text, { model: 'set' })).toMatchSnapshot();
 });
 
 test.each([
   ['a value written twice', '[:w x 1]', '[:w x 1]'],
   ['an unknown micro-operation', '[:w x 1]', '[:pop x 1]'],
-])('bad transactions: %s', (_, first, second) => {
+])('bad transactions: %s', async (_, first, second) => {
   const event = (line: string, type: string) =>
     `{:process 1 :type :${type} :f :txn :value [${line}]}`;
   const text = [first, second]
     .flatMap((line) => [event(line, 'invoke'), event(line, 'ok')])
     .join('\n');
-  expect(check(text, { model: 'rw-register' })).toMatchSnapshot();
+  expect(await check(text, { model: 'rw-register' })).toMatchSnapshot();
 });
 
 test.each([
@@ -336,6 +337,227 @@ test.each([
   ['a time that is no number', operation({ callAt: 'noon' }), 'kv'],
   ['a return before its call', operation({ callAt: 3 }), 'kv'],
   ['an unknown model', operation({}), 'registr'],
-])('bad input: %s', (_, text, model) => {
-  expect(check(text, { model })).toMatchSnapshot();
+])('bad input: %s', async (_, text, model) => {
+  expect(await check(text, { model })).toMatchSnapshot();
+});
+
+/** JSON lines of one client, one operation after the other. */
+const lines = (...operations: object[]) =>
+  operations
+    .map((fields, i) =>
+      operation({ answered: undefined, callAt: 2 * i + 1, returnAt: 2 * i + 2, ...fields }),
+    )
+    .join('\n');
+const put = (asked: unknown) => ({ f: 'put', asked });
+const get = (answered: unknown) => ({ answered });
+const refusedCas = (...asked: string[]) => ({ f: 'cas', asked, answered: false });
+
+/** EDN events, as `process type f value`, with an optional `@time` and `#index`. */
+const edn = (events: string) =>
+  events
+    .split('; ')
+    .map((event) =>
+      event
+        .replace(/^(\S+) (\S+) (\S+) ([^@]*)/, '{:process $1 :type :$2 :f :$3 :value $4')
+        .replace('@#', ':index ')
+        .replace('@', ':time ')
+        .concat('}'),
+    )
+    .join('\n');
+
+const VERDICTS = { 'exit 0': 'ok', 'exit 1': 'violated', 'exit 3': 'undecided' };
+
+test.each<[string, string | Buffer, string | CheckHistoryOptions, string]>([
+  ['a cas that said no', lines(put('1'), refusedCas('2', '3'), get('1')), 'kv', 'ok'],
+  [
+    'a cas that said no, but did',
+    lines(put('1'), refusedCas('1', '3'), get('3')),
+    'kv',
+    'violated',
+  ],
+  ['the same for a register', lines(put('1'), refusedCas('1', '3'), get('3')), 'cas', 'violated'],
+  ['a lost put of the empty string', lines(put(''), get(null)), 'kv', 'violated'],
+  ['a missing key, then the empty string', lines(get(null), put(''), get('')), 'kv', 'ok'],
+  ['a delete', lines(put('1'), { f: 'delete' }, get(null)), 'kv', 'ok'],
+  ['a lost delete', lines(put('1'), { f: 'delete' }, get('1')), 'kv', 'violated'],
+  [
+    'a delete that missed a key',
+    lines(put('1'), { f: 'delete', answered: false }),
+    'kv',
+    'violated',
+  ],
+  [
+    'a lock that said no',
+    lines({ f: 'acquire' }, { f: 'acquire', answered: false }),
+    'mutex',
+    'ok',
+  ],
+  [
+    'numbers as clients',
+    lines({ ...put('1'), client: 1 }, { ...get(null), client: 2 }),
+    'kv',
+    'violated',
+  ],
+  [
+    'ISO times in two zones',
+    lines(
+      { ...get(null), callAt: '2026-01-31T11:00:02Z', returnAt: '2026-01-31T11:00:03Z' },
+      { ...put('1'), callAt: '2026-01-31T12:00:00+01:00', returnAt: '2026-01-31T12:00:01+01:00' },
+    ),
+    'kv',
+    'violated',
+  ],
+  ['gzip', gzipSync(log('0 write 1', '0 read nil → 2')), 'register', 'violated'],
+  [
+    'a cas with its key',
+    log('0 write [7 1]', '0 cas [7 1 2]', '0 read [7 nil] → [7 2]'),
+    'cas',
+    'ok',
+  ],
+  ['a broadcast', log('0 broadcast 1', '1 read nil → [1]'), 'set', 'ok'],
+  ['a drain', log('0 enqueue 1', '0 enqueue 2', '1 drain nil → [1 2]'), 'queue', 'ok'],
+  [
+    'a drain that lacks a value',
+    log('0 enqueue 1', '0 enqueue 2', '1 drain nil → [1]'),
+    'queue',
+    'violated',
+  ],
+  [
+    'a drain in another order',
+    log('0 enqueue 1', '0 enqueue 2', '1 drain nil → [2 1]'),
+    'queue',
+    'violated',
+  ],
+  [
+    'two drains at once',
+    `${log('0 enqueue 1', '0 enqueue 2', '0 enqueue 3')}\n2 :invoke :drain\n${log('1 drain nil → [1 3]')}\n2 :ok :drain [2]`,
+    'queue',
+    'ok',
+  ],
+  [
+    'a drain without an answer',
+    `${log('0 enqueue 1', '0 enqueue 2')}\n2 :invoke :drain\n${log('1 dequeue nil')}`,
+    'queue',
+    'ok',
+  ],
+  ['a bank', log('0 read nil → {0 6, 1 4}', '0 transfer {:from 0 :to 1 :amount 1}'), 'bank', 'ok'],
+  [
+    'a bank with another total',
+    log('0 read nil → {0 6, 1 4}'),
+    { model: 'bank', total: 9 },
+    'violated',
+  ],
+  ['a bank with a debt', log('0 read nil → {0 -1, 1 4}'), 'bank', 'violated'],
+  [
+    'a bank that allows debts',
+    log('0 read nil → {0 -1, 1 4}'),
+    { model: 'bank', allowNegative: true },
+    'ok',
+  ],
+  [
+    'a bank that lost an account',
+    log('0 read nil → {0 6, 1 0}', '0 read nil → {0 6}'),
+    'bank',
+    'violated',
+  ],
+  ['a bank that nobody read', log('0 transfer {:from 0 :to 1 :amount 1}'), 'bank', 'undecided'],
+  [
+    'a full set with a stale read',
+    log('0 add 1', '0 read nil → []', '0 read nil → [1]'),
+    'set-full',
+    'ok',
+  ],
+  ['a full set with a duplicate', log('0 add 1', '0 read nil → [1 1]'), 'set-full', 'violated'],
+  ['a full set with a stranger', log('0 add 1', '0 read nil → [1 2]'), 'set-full', 'violated'],
+  ['a full set that nobody read', log('0 add 1'), 'set-full', 'undecided'],
+  ['comments that lag', log('0 write 1', '0 write 2', '1 read nil → #{1}'), 'comments', 'ok'],
+])('%s', async (_, text, options, verdict) => {
+  const output = await check(text, typeof options === 'string' ? { model: options } : options);
+  expect(Object(VERDICTS)[output.split('\n').at(-1)!] ?? output).toBe(verdict);
+});
+
+describe('the message', () => {
+  const others = (count: number) =>
+    Array.from({ length: count }, (_, i) => `[:append k${i} 1]`).join(' ');
+  const joined = (mark: string) =>
+    edn(
+      `0 invoke write 1 ${mark}1; 0 ok write 1 ${mark}2; 0 invoke read nil ${mark}5; 0 ok read 1 ${mark}6; ` +
+        `1 invoke write 2 ${mark}3; 1 ok write 2 ${mark}4`,
+    );
+
+  test.each<[string, string | Buffer, string]>([
+    [
+      'names lines, with the nemesis among them',
+      edn(':nemesis info start nil; 0 invoke read nil; 0 ok read 0'),
+      'register',
+    ],
+    [
+      'counts events where they share a line',
+      edn(':nemesis info start nil; 0 invoke read nil; 0 ok read 0').replaceAll('\n', ' '),
+      'register',
+    ],
+    ['offers no timing that a client cannot have', lines(put('1'), put('2'), get('1')), 'kv'],
+    [
+      'keeps the steps of a long transaction that the proof rests on',
+      log(`0 txn [${others(9)} [:append x 1]]`, '1 txn [[:r x nil]] → [[:r x []]]'),
+      'list-append',
+    ],
+    ['asks whether registers begin at 0', log('0 txn [[:r x nil]] → [[:r x 0]]'), 'rw-register'],
+    [
+      'for a value that overtook another',
+      log('0 enqueue 1', '0 enqueue 2', '1 dequeue nil → 2'),
+      'queue',
+    ],
+    [
+      'for a queue that seemed empty',
+      log('0 enqueue 1', '1 dequeue nil', '1 dequeue nil → 1'),
+      'queue',
+    ],
+    [
+      'for a value that came out twice',
+      log('0 enqueue 1', '1 dequeue nil → 1', '1 dequeue nil → 1'),
+      'queue',
+    ],
+    ['for a lost add', log('0 add 1', '1 add 2', '1 read nil → 2'), 'counter'],
+    [
+      'for a counter that went back',
+      `2 :invoke :add 3\n${log('0 read nil → 3', '0 add 1', '1 read nil → 1')}`,
+      'counter',
+    ],
+    [
+      'for a wrong total',
+      log('0 read nil → {0 6, 1 3}', '0 read nil → {0 5, 1 5}', '0 read nil → {0 6, 1 4}'),
+      'bank',
+    ],
+    [
+      'for a lost element',
+      log('0 add 1', '0 add 2', '0 read nil → [1 2]', '0 read nil → [2]'),
+      'set-full',
+    ],
+    [
+      'for comments out of order',
+      `1 :invoke :read nil\n${log('0 write 1', '0 write 2')}\n1 :ok :read #{2}`,
+      'comments',
+    ],
+    ['refuses joined logs by their :index', joined('@#'), 'register'],
+    ['refuses joined logs by their :time', joined('@'), 'register'],
+    [
+      'refuses a completion that is logged far too late',
+      edn('0 invoke write 1 @1; 1 invoke read nil @5; 0 ok write 1 @2'),
+      'register',
+    ],
+    [
+      'refuses a completion on another key',
+      edn('0 invoke get nil :key 1; 0 ok get 1 :key 2'),
+      'kv',
+    ],
+    ['refuses an answer that it would ignore', lines({ f: 'increment', answered: 7 }), 'counter'],
+    ['refuses a put that said no', lines({ ...put('1'), answered: false }), 'kv'],
+    ['refuses a write that ends with another value', log('0 write 1 → 2'), 'register'],
+    ['refuses a cas that answers a value', lines({ ...refusedCas('1', '2'), answered: '1' }), 'kv'],
+    ['refuses a time in quotes', operation({ callAt: '1000.5' }), 'kv'],
+    ['refuses half a gzip file', gzipSync(log('0 write 1')).subarray(0, 20), 'register'],
+  ])('%s', async (_, text, model) => {
+    expect(await check(text, { model })).toMatchSnapshot();
+  });
 });

@@ -3,11 +3,12 @@
  * the command.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
+import { embeddedDataOf } from '../../grader/viewer/shared/build-page.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -81,4 +82,32 @@ test.each([
 test('the exit code is the verdict even if stdout is closed early', () => {
   const command = `"${lab.join('" "')}" good.txt bad.txt --model register | true; exit \${PIPESTATUS[0]}`;
   expect(spawnSync('bash', ['-c', command], { cwd: folder }).status).toBe(1);
+});
+
+test('standard input is judged, and drawn', { tags: ['long'] }, () => {
+  const command = `(sleep 1; cat bad.txt) | "${lab.join('" "')}" - --model register --html bad.html`;
+  const { status, stdout } = spawnSync('bash', ['-c', command], { cwd: folder, encoding: 'utf8' });
+  expect([status, stdout]).toEqual([1, expect.stringMatching(/^✗ not linearizable/)]);
+  expect(embeddedDataOf(readFileSync(join(folder, 'bad.html'), 'utf8'))).toMatchObject({
+    title: 'standard input',
+    verdict: 'violated',
+  });
+});
+
+writeHistory('no-default.ts', 'export const model = {};');
+writeHistory('broken.ts', 'export default {');
+writeHistory('no-step.ts', 'export default { initial: 0 };');
+
+test.each([
+  ['good.txt --model cas --html bad.txt'],
+  ['good.txt bad.txt --model cas --html both.html'],
+  ['- - --model cas'],
+  ['good.txt --model cas --total 3'],
+  ['good.txt --model bank --consistency sequential'],
+  ['good.txt --model ./missing.ts'],
+  ['good.txt --model no-default.ts'],
+  ['good.txt --model broken.ts'],
+  ['good.txt --model no-step.ts'],
+])('%s is refused', { tags: ['long'] }, (command) => {
+  expect(check(...command.split(' '))).toMatchSnapshot();
 });

@@ -1,60 +1,67 @@
-/** Prints the verdict on a history of single objects: registers, stores, locks and collections. */
-import { HistoryError } from '../../grader/checkers/formats/events.ts';
-import { type ModelReader, readOperations } from '../../grader/checkers/formats/objects.ts';
-import { judgeHistory } from '../../grader/checkers/judge.ts';
-import type { ObjectEvidence } from '../../grader/checkers/judgement.ts';
-import { wrapIndented } from '../../grader/results/text.ts';
-import {
-  type CheckRequest,
-  chooseLevel,
-  EXIT_CODES,
-  formatJudgement,
-  reportNoSuccess,
-} from './request.ts';
-
-const LEVELS = ['linearizable', 'sequential'] as const;
+/** Reports the verdict on a history of single objects: registers, stores, locks and collections. */
+import { isOneOf, MODELS_WITH_INITIAL } from '../../grader/checkers/claim.ts';
+import type { Recording } from '../../grader/checkers/formats/recording.ts';
+import { type Operation, precedes } from '../../grader/checkers/history.ts';
+import type { Evidence, Judgement } from '../../grader/checkers/judgement.ts';
+import type { Question } from '../../grader/checkers/question.ts';
+import type { CheckHistoryOptions, HistoryReport } from './request.ts';
 
 const LIMIT_ADVICE = {
-  linearizable: '--steps raises that limit, and unique values make it easier.',
+  linearizable: '--steps raises that limit; unique values and fewer timeouts make it easier.',
   sequential: '--steps raises that limit, but the search is exponential in the number of clients.',
 };
 
 /** The JSON output calls a violation of these models `illegal`, and scripts depend on that. */
 const JSON_VERDICTS = { ok: 'ok', violated: 'illegal', undecided: 'undecided' };
 
-export function reportObjects<State, Input, Output>(
-  history: CheckRequest,
-  reader: ModelReader<State, Input, Output>,
-): number {
-  const { out, raw, json, stepsMax, width } = history;
-  const consistency = chooseLevel(LEVELS, history.consistency);
-  const withoutInvocation = raw.find(({ lacksInvocation }) => lacksInvocation);
-  if (withoutInvocation !== undefined) {
-    const what = 'the file has only ends of operations; this model needs their beginnings, too';
-    throw new HistoryError(withoutInvocation.line, `${what} (:type :invoke)`);
+export function reportObjects(
+  question: Question,
+  { verdict, grounds }: Judgement<Evidence>,
+  options: CheckHistoryOptions & Pick<Recording, 'times'>,
+): HistoryReport {
+  const common = { verdict: JSON_VERDICTS[verdict] };
+  const operations = question.history.length;
+  if (grounds.type === 'limit') {
+    const { why, steps } = grounds;
+    if (steps === 0) return { fields: { ...common, why }, notes: [] };
+    const advice =
+      LIMIT_ADVICE[options.consistency === 'sequential' ? 'sequential' : 'linearizable'];
+    return { fields: { ...common, operations, steps }, notes: [advice] };
   }
-  const operations = readOperations(reader, raw);
-  if (!operations.some(({ outcome }) => outcome === 'ok')) return reportNoSuccess(history);
-  const isUntimed = !raw.some(({ hasTimestamps }) => hasTimestamps);
-  const showTime = isUntimed ? (time: number) => `#${time + 1}` : String;
-  const { model } = reader;
-  const judgement = judgeHistory(operations, { model, consistency, stepsMax, width, showTime });
-  const { verdict, grounds } = judgement;
-  if (json) {
-    const fields = jsonFieldsOf(grounds, operations.length);
-    out(JSON.stringify({ verdict: JSON_VERDICTS[verdict], ...fields }, null, 2));
-    return EXIT_CODES[verdict];
+  if (grounds.type !== 'contradiction') {
+    const steps = grounds.type === 'order' ? grounds.steps : undefined;
+    return { fields: { ...common, operations, steps }, notes: [] };
   }
-  out(...formatJudgement(judgement, width));
-  if (grounds.type === 'limit') out(...wrapIndented(LIMIT_ADVICE[consistency], width));
-  if (grounds.type === 'contradiction' && isUntimed)
-    out('  Times are events of the file, counted from #1.');
-  return EXIT_CODES[verdict];
+  const { key, pattern, sentence, legalIf, culprit } = grounds;
+  const lines = grounds.operations.map(({ line }) => line);
+  const whereToLook = {
+    lines: [],
+    events: ['Times are events of the file, counted from #1.'],
+    clock: [`In the file: line${lines.length > 1 ? 's' : ''} ${lines.slice(-9).join(', ')}.`],
+  }[options.times];
+  const mayBeInitial =
+    pattern === 'never-written' &&
+    options.initial === undefined &&
+    isOneOf(MODELS_WITH_INITIAL, options.model);
+  return {
+    fields: { ...common, key, pattern, sentence, legalIf, lines },
+    notes: [...whereToLook, ...(mayBeInitial ? suggestInitial(question, culprit) : [])],
+  };
 }
 
-function jsonFieldsOf(grounds: ObjectEvidence<unknown, unknown>, operations: number): object {
-  if (grounds.type === 'no-order') return { operations };
-  if (grounds.type !== 'contradiction') return { operations, steps: grounds.steps };
-  const { key, pattern, sentence, legalIf } = grounds;
-  return { key, pattern, sentence, legalIf, lines: grounds.operations.map(({ line }) => line) };
+/** A value that nobody wrote may be the first one, unless a write had replaced that. */
+function suggestInitial(question: Question, read: Operation): string[] {
+  if (question.type !== 'objects') return [];
+  const { model } = question.claim;
+  const isReplaced = question.history.some(
+    (other) =>
+      other.outcome === 'ok' &&
+      precedes(other, read) &&
+      model.key?.(other.input) === model.key?.(read.input) &&
+      !model.isRead?.(other.input, other.output),
+  );
+  const value = model.seen?.(read.input, read.output);
+  if (isReplaced || value === undefined) return [];
+  const option = /^[\w.-]+$/.test(value) ? `--initial ${value}` : '--initial';
+  return [`Does the register begin at ${value}? Then give ${option}.`];
 }

@@ -8,4 +8,6 @@ export interface HistoryJob {
   readonly options: CheckHistoryOptions;
 }
 
-serveThreadJobs(({ file, options }: HistoryJob) => judgeFile(file, options));
+serveThreadJobs(({ file, options }: HistoryJob, onProgress: (text: string) => void) =>
+  judgeFile(file, options, onProgress),
+);

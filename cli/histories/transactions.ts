@@ -1,78 +1,63 @@
-/** Prints the verdict on a transaction history, for an isolation level or a weak model. */
-import type { RawOperation } from '../../grader/checkers/formats/events.ts';
-import { readTransactions } from '../../grader/checkers/formats/transactions.ts';
-import { judgeHistory } from '../../grader/checkers/judge.ts';
-import type { TransactionClaim } from '../../grader/checkers/judge-transactions.ts';
-import type { TransactionEvidence } from '../../grader/checkers/judgement.ts';
+/** Reports the verdict on a transaction history, for an isolation level or a weak model. */
+import { TRANSACTION_LEVELS, type TransactionClaim } from '../../grader/checkers/claim.ts';
+import type { RawOperation } from '../../grader/checkers/formats/recording.ts';
+import type { Evidence, Judgement, TransactionEvidence } from '../../grader/checkers/judgement.ts';
+import type { Question } from '../../grader/checkers/question.ts';
 import type { TransactionHistory } from '../../grader/checkers/transactions/check.ts';
-import {
-  anomaliesForbiddenBy,
-  LEVELS,
-  type Level,
-} from '../../grader/checkers/transactions/levels.ts';
-import { ValueInterner } from '../../grader/checkers/value.ts';
-import { isWeak, WEAK_MODELS, type WeakModel } from '../../grader/checkers/weak/models.ts';
+import { anomaliesForbiddenBy, type Level } from '../../grader/checkers/transactions/levels.ts';
+import { isWeak, type WeakModel } from '../../grader/checkers/weak/models.ts';
 import { type Staleness, stalenessOf } from '../../grader/checkers/weak/staleness.ts';
-import { plural, wrap, wrapIndented } from '../../grader/results/text.ts';
+import { plural } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
-import {
-  type CheckRequest,
-  chooseLevel,
-  EXIT_CODES,
-  formatJudgement,
-  reportNoSuccess,
-} from './request.ts';
-
-const WEAK_MODEL_NAMES = Object.keys(WEAK_MODELS) as WeakModel[];
-const ALL_LEVELS: readonly (Level | WeakModel)[] = [...LEVELS.toReversed(), ...WEAK_MODEL_NAMES];
-
-/** Other tools' names for our levels. */
-const ALIASES: Readonly<Record<string, Level>> = { 'strong-serializable': 'strict-serializable' };
-
-export function reportTransactions(
-  history: CheckRequest,
-  { model, initial: initialValue }: Pick<TransactionClaim, 'model' | 'initial'>,
-): number {
-  const { out, raw, json, consistency, stepsMax, width } = history;
-  const supported = supportedLevels(raw);
-  const requested = chooseLevel(ALL_LEVELS, ALIASES[consistency ?? ''] ?? consistency);
-  const level = consistency === undefined ? supported.levels[0]! : requested;
-  if (!supported.levels.includes(level)) {
-    const what = `${level} cannot be judged: ${supported.why}`;
-    throw new UsageError({ what, allowed: supported.levels, todo: 'give one of these' });
-  }
-  const values = new ValueInterner();
-  const transactions = readTransactions(raw, values);
-  if (!raw.some(({ outcome }) => outcome === 'ok')) return reportNoSuccess(history);
-  const initial = values.of(initialValue);
-  const claim = { model, consistency: level, initial, provable: supported.levels, stepsMax, width };
-  const judgement = judgeHistory(transactions, claim);
-  const measuresStaleness = isWeak(level) && model === 'rw-register';
-  const staleness = measuresStaleness ? stalenessOf(transactions, initial) : undefined;
-  if (json) out(JSON.stringify(jsonFieldsOf(judgement.grounds, transactions, staleness), null, 2));
-  else {
-    out(...formatJudgement(judgement, width));
-    if (staleness?.stale.length) out(...wrapIndented(describeStaleness(staleness), width));
-    if (supported.why !== '')
-      out(...wrap(`Stronger levels were not judged: ${supported.why}.`, width));
-  }
-  return EXIT_CODES[judgement.verdict];
-}
+import type { HistoryReport } from './request.ts';
 
 /**
- * The levels that the file has enough information for, strongest first, and why the others cannot
- * be checked.
+ * Restricts a claim to the levels that the file has enough information for. By default it is the
+ * strongest of these. `limitation` says why there are no stronger ones. @throws {UsageError}
  */
+export function withinEvidence(claim: TransactionClaim, raw: readonly RawOperation[]) {
+  const { levels, why } = supportedLevels(raw);
+  const { consistency = levels[0]! } = claim;
+  if (!levels.includes(consistency)) {
+    const what = `${consistency} cannot be judged: ${why}`;
+    throw new UsageError({ what, allowed: levels, todo: 'give one of these' });
+  }
+  return { claim: { ...claim, consistency, provable: levels }, limitation: why };
+}
+
+export function reportTransactions(
+  { history, claim }: Extract<Question, { type: 'transactions' }>,
+  { verdict, summary, grounds }: Judgement<Evidence>,
+): HistoryReport {
+  const hasSuccess = history.some(({ outcome }) => outcome === 'ok');
+  if (!hasSuccess || (grounds.type !== 'weak' && grounds.type !== 'isolation'))
+    return { fields: { verdict, why: summary.replace(/^undecided: /, '') }, notes: [] };
+  const measuresStaleness = grounds.type === 'weak' && claim.model === 'rw-register';
+  const staleness = measuresStaleness ? stalenessOf(history, claim.initial) : undefined;
+  const notes = staleness?.stale.length ? [describeStaleness(staleness)] : [];
+  if (grounds.type === 'isolation') {
+    const { undecided, anomalies } = grounds.result;
+    if (verdict === 'undecided' && undecided.stepsMax !== undefined)
+      notes.push('--steps raises that limit.');
+    const [reader = -1] = anomalies.find(({ name }) => name === 'garbage-read')?.transactions ?? [];
+    const readsZero = history[reader]?.output?.some(([f, , value]) => f === 'r' && value === 0);
+    if (readsZero && claim.initial === null)
+      notes.push('Do the registers begin at 0? Then give --initial 0.');
+  }
+  return { fields: jsonFieldsOf(grounds, history, staleness), notes };
+}
+
+/** The levels that a file can prove, strongest first, and why it cannot prove the others. */
 function supportedLevels(raw: readonly RawOperation[]): {
   readonly levels: readonly (Level | WeakModel)[];
-  readonly why: string;
+  readonly why?: string;
 } {
   const hasTimestamps = !raw.some(({ lacksInvocation }) => lacksInvocation);
-  if (hasTimestamps) return { levels: ALL_LEVELS, why: '' };
+  if (hasTimestamps) return { levels: TRANSACTION_LEVELS };
   const hasProcesses = !raw.some(({ lacksProcess }) => lacksProcess);
   const needs = (level: Level | WeakModel, order: string) =>
     !isWeak(level) && anomaliesForbiddenBy(level).some((name) => name.endsWith(order));
-  const untimed = ALL_LEVELS.filter((level) => !needs(level, '-realtime'));
+  const untimed = TRANSACTION_LEVELS.filter((level) => !needs(level, '-realtime'));
   const why = 'the file has no :invoke events, so it does not say what was over when';
   if (hasProcesses) return { levels: untimed, why };
   return {

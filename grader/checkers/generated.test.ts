@@ -5,19 +5,14 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { appends, faultyHistory, WORKLOADS } from '../testing/histories/faulty.ts';
 import { JEPSEN_FORMATS, jepsenEventsOf } from '../testing/histories/jepsen.ts';
+import { multiRegisterReader } from '../testing/histories/multi-register.ts';
 import { parse } from '../testing/histories/parse.ts';
 import { generateTransactions } from '../testing/histories/transactions.ts';
 import { verifiedVerdict } from '../testing/histories/verify.ts';
 import { counterReader, queueReader } from './formats/collections.ts';
-import {
-  kvReader,
-  type ModelReader,
-  multiRegisterReader,
-  mutexReader,
-  readOperations,
-  registerReader,
-} from './formats/objects.ts';
+import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
+import { type ModelReader, readOperations } from './formats/reader.ts';
 import { readTransactions } from './formats/transactions.ts';
 import { judgeHistory } from './judge.ts';
 import { partition } from './linearizability/check.ts';

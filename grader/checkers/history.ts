@@ -32,18 +32,21 @@ export interface Operation<Input = unknown, Output = unknown> {
   readonly line?: number;
 }
 
+/** Who called an operation, when, and how it ended. */
+export type Span = Pick<Operation, 'client' | 'outcome' | 'callAt' | 'returnAt'>;
+
 /** The operations of all clients, with their times. */
 export type History<Input = unknown, Output = unknown> = readonly Operation<Input, Output>[];
 
 /** Compares by call time. Ties go to the operation that ended first, which keeps session order. */
-export function byCall(a: Operation, b: Operation): number {
+export function byCall(a: Span, b: Span): number {
   if (a.callAt !== b.callAt) return a.callAt < b.callAt ? -1 : 1;
   const [endOfA, endOfB] = [clientResumedAt(a), clientResumedAt(b)];
   return endOfA === endOfB ? 0 : endOfA < endOfB ? -1 : 1;
 }
 
 /** When the client could go on. It is assumed not to wait for an indeterminate operation. */
-const clientResumedAt = ({ outcome, callAt, returnAt }: Operation) =>
+const clientResumedAt = ({ outcome, callAt, returnAt }: Span) =>
   outcome === 'unknown' ? callAt : returnAt;
 
 /**
@@ -57,3 +60,14 @@ export function precedes(a: Operation, b: Operation): boolean {
 /** The output that a model gets to see: undefined unless the operation succeeded. */
 export const knownOutput = <Output>({ outcome, output }: Operation<unknown, Output>) =>
   outcome === 'ok' ? output : undefined;
+
+/** A history that cannot be judged. The message names the operation and the field. */
+export class MalformedHistory extends Error {
+  override readonly name = 'MalformedHistory';
+}
+
+/** "line 12", or "operation 12" if the history has no line numbers. */
+export function locationOf(history: readonly { readonly line?: number }[], index: number): string {
+  const line = history[index]?.line;
+  return line === undefined ? `operation ${index + 1}` : `line ${line}`;
+}

@@ -1,28 +1,12 @@
 /** Chooses the checker for a claim about transactions, and formats its result. See `judge.ts`. */
 import { plural, wrap, wrapIndented } from '../results/text.ts';
-import type { Judgement, JudgeOptions, TransactionEvidence } from './judgement.ts';
+import type { TransactionClaim } from './claim.ts';
+import type { Judgement, TransactionEvidence } from './judgement.ts';
 import { checkListAppend, checkRwRegister, type TransactionHistory } from './transactions/check.ts';
 import { describeTransactionResult, describeVerdict } from './transactions/describe.ts';
 import { LEVELS, type Level, levelsImpliedBy, strongest } from './transactions/levels.ts';
 import { checkWeak } from './weak/check.ts';
 import { isWeak, WEAK_MODELS, type WeakModel } from './weak/models.ts';
-
-export interface TransactionClaim extends JudgeOptions {
-  readonly model: 'list-append' | 'rw-register';
-  /** @default 'strict-serializable' */
-  readonly consistency?: Level | WeakModel;
-  /** The initial value of a register. No transaction may write it. @default null */
-  readonly initial?: unknown;
-  /**
-   * Only these levels may be reported as holding. A history without call times, for example, proves
-   * nothing about real time.
-   *
-   * @default all levels
-   */
-  readonly provable?: readonly (Level | WeakModel)[];
-  /** Wraps long transactions instead of truncating them, if there are enough lines. */
-  readonly whole?: boolean;
-}
 
 export function judgeTransactions(
   history: TransactionHistory,
@@ -37,12 +21,20 @@ export function judgeTransactions(
 function judgeIsolation(
   history: TransactionHistory,
   level: Level,
-  { model, initial, stepsMax, provable = LEVELS, width = 80, whole = false }: TransactionClaim,
+  claim: TransactionClaim,
 ): Judgement<TransactionEvidence> {
+  const {
+    model,
+    initial,
+    stepsMax,
+    showTime,
+    provable = LEVELS,
+    width = 80,
+    whole = false,
+  } = claim;
+  const options = { level, initial, orderStepsMax: stepsMax, showTime };
   const found =
-    model === 'list-append'
-      ? checkListAppend(history, { level })
-      : checkRwRegister(history, { level, initial, orderStepsMax: stepsMax });
+    model === 'list-append' ? checkListAppend(history, options) : checkRwRegister(history, options);
   const isHeld = (candidate: Level) =>
     found.holds.some((stronger) => levelsImpliedBy(stronger).includes(candidate));
   const holds = strongest(

@@ -3,32 +3,75 @@
  * `Judgement`. A new checker gets a branch in `judge-objects.ts` or `judge-transactions.ts`. A lint
  * rule keeps other layers from calling a checker directly.
  */
+import { plural } from '../results/text.ts';
+import type { Claim, InvariantClaim, NamedClaim, ObjectClaim, TransactionClaim } from './claim.ts';
 import type { History } from './history.ts';
-import { judgeObjects, type ObjectClaim } from './judge-objects.ts';
-import { judgeTransactions, type TransactionClaim } from './judge-transactions.ts';
-import type { Judgement, ObjectEvidence, TransactionEvidence } from './judgement.ts';
-import type { TransactionHistory } from './transactions/check.ts';
+import { judgeInvariant, judgeObjects, type ModelClaim, undecided } from './judge-objects.ts';
+import { judgeTransactions } from './judge-transactions.ts';
+import type {
+  Evidence,
+  InvariantEvidence,
+  Judgement,
+  ObjectEvidence,
+  TransactionEvidence,
+} from './judgement.ts';
+import { type Question, questionOf } from './question.ts';
+import type { Transaction } from './transactions/columns.ts';
+import type { RecordedHistory } from './validate.ts';
 
 /**
- * Judges transactions by an isolation level or a weaker guarantee.
- * @throws MalformedHistory naming the line
+ * Judges a history by a model, an isolation level or an invariant.
+ * @throws MalformedHistory naming the operation and the field that it does not understand
  */
 export function judgeHistory(
-  history: TransactionHistory,
+  history: RecordedHistory<Transaction, Transaction>,
   claim: TransactionClaim,
 ): Judgement<TransactionEvidence>;
-/** Judges operations on single objects, such as registers, locks or queues. */
 export function judgeHistory<State, Input, Output>(
-  history: History<Input, Output>,
+  history: RecordedHistory<Input, Output>,
   claim: ObjectClaim<State, Input, Output>,
 ): Judgement<ObjectEvidence<Input, Output>>;
-export function judgeHistory(history: History, claim: AnyClaim): Judgement<unknown> {
-  return isTransactionClaim(claim)
-    ? judgeTransactions(history as TransactionHistory, claim)
-    : judgeObjects(history, claim);
+export function judgeHistory(
+  history: RecordedHistory,
+  claim: NamedClaim,
+): Judgement<ObjectEvidence<unknown, unknown>>;
+export function judgeHistory(
+  history: RecordedHistory,
+  claim: InvariantClaim,
+): Judgement<InvariantEvidence>;
+export function judgeHistory(
+  history: RecordedHistory,
+  claim: TransactionClaim,
+): Judgement<TransactionEvidence>;
+export function judgeHistory(history: RecordedHistory, claim: Claim): Judgement<Evidence> {
+  return judgeQuestion(questionOf(history, claim));
 }
 
-type AnyClaim = TransactionClaim | ObjectClaim<unknown, unknown, unknown>;
+/** @throws MalformedHistory naming a transaction that it does not understand */
+export function judgeQuestion(question: Question): Judgement<Evidence> {
+  const { history } = question;
+  // Any system could have produced such a history, so it must not pass.
+  const why = history.some(({ outcome }) => outcome === 'ok')
+    ? undefined
+    : `none of the ${plural(question.recorded, 'operation')} succeeded, so there is nothing to judge`;
+  if (question.type === 'transactions') {
+    const judgement = judgeTransactions(question.history, question.claim);
+    return why === undefined ? judgement : { ...undecided(why, 0), grounds: judgement.grounds };
+  }
+  if (why !== undefined) return undecided(why, 0);
+  return question.type === 'objects'
+    ? judgeObjects(history, question.claim)
+    : judgeInvariant(history, question.workload, question.claim);
+}
 
-const isTransactionClaim = (claim: AnyClaim): claim is TransactionClaim =>
-  typeof claim.model === 'string';
+/**
+ * Judges a history that a simulation has recorded. Nothing is validated, since a wrong output is the
+ * submission's fault, and a history without a success is legal. The clients of a lab are
+ * interchangeable, so a legal timing may overlap an operation of the same client.
+ */
+export function judgeSimulated<State, Input, Output>(
+  history: History<Input, Output>,
+  claim: ModelClaim<State, Input, Output>,
+): Judgement<ObjectEvidence<Input, Output>> {
+  return judgeObjects(history, { ...claim, clients: 'interchangeable' });
+}

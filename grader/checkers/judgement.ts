@@ -1,5 +1,5 @@
 /** The result type that all checkers share: a verdict, its explanation, and its evidence. */
-import type { Operation } from './history.ts';
+import type { History, Operation } from './history.ts';
 import type { TransactionResult } from './transactions/check.ts';
 import type { WeakResult } from './weak/check.ts';
 
@@ -16,7 +16,12 @@ export interface Judgement<Evidence> {
 
 export type ObjectEvidence<Input, Output> =
   /** A legal order exists. `steps` counts the steps of the search for a linearization. */
-  | { readonly type: 'order'; readonly steps?: number }
+  | {
+      readonly type: 'order';
+      readonly steps?: number;
+      /** The order that was found, for each key; for a set there is none. */
+      readonly orders?: ReadonlyMap<string, History<Input, Output>>;
+    }
   /** A few operations on one key contradict each other. */
   | {
       readonly type: 'contradiction';
@@ -30,19 +35,31 @@ export type ObjectEvidence<Input, Output> =
       /** The operation among them whose output cannot be explained. */
       readonly culprit: Operation<Input, Output>;
       readonly picture: readonly string[];
+      /** Searches for the longest legal order of the key's operations. An invariant has none. */
+      readonly longestOrder?: () => History<Input, Output>;
     }
   /** An exhaustive search found no legal order. */
   | { readonly type: 'no-order' }
-  /** The search reached its limit. */
+  /** The search reached its limit, or, after 0 steps, too little was observed. */
   | { readonly type: 'limit'; readonly why: string; readonly steps: number };
 
 export type TransactionEvidence =
   | { readonly type: 'isolation'; readonly result: TransactionResult }
   | { readonly type: 'weak'; readonly result: WeakResult };
 
+export type InvariantEvidence =
+  | { readonly type: 'held' }
+  | Extract<ObjectEvidence<unknown, unknown>, { type: 'contradiction' | 'limit' }>;
+
+export type Evidence = ObjectEvidence<unknown, unknown> | TransactionEvidence | InvariantEvidence;
+
 export interface JudgeOptions {
   /** The number of search steps after which the verdict is `undecided`. */
   readonly stepsMax?: number;
   /** The width at which `lines` are wrapped. @default 80 */
   readonly width?: number;
+  /** Formats a time. @default as it was recorded */
+  readonly showTime?: (time: number) => string;
+  /** Is called between the keys of a history, with the share of its operations that is done. */
+  readonly onProgress?: (share: number) => void;
 }

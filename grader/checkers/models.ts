@@ -1,84 +1,18 @@
-/**
- * Sequential specifications: how an object behaves when operations run one at a time. A model takes
- * about ten lines, and the checkers do the rest. As in Porcupine, `step` gets a state, an input and
- * an output, and returns the next state or rejects the output.
- */
-import type { Operation } from './history.ts';
+/** The built-in models: registers, key-value stores, locks and collections. */
 import {
   appendLookAhead,
   type KvInput,
   type KvOutput,
   mergeUnobservedValues,
 } from './linearizability/kv-pruning.ts';
-import { CompositeValue } from './value.ts';
+import type { LookAhead, Model } from './model.ts';
+import { isSameValue } from './structure.ts';
+import { CompositeValue, formatJson } from './value.ts';
 
-/** The sequential specification of an object. */
-export interface Model<State, Input, Output> {
-  readonly name: string;
-  readonly initial: State;
-  /**
-   * Returns the state after the operation, or undefined if `output` is illegal in `state`. For an
-   * indeterminate operation `output` is undefined, and any output is allowed. Must be pure.
-   */
-  step(state: State, input: Input, output: Output | undefined): State | undefined;
-  /**
-   * Partitions the history. Operations on different keys are independent, and checked separately.
-   */
-  key?(input: Input): string;
-  /** Whether the operation never changes the state. Speeds up the search; when in doubt, false. */
-  isRead?(input: Input, output: Output | undefined): boolean;
-  /**
-   * Whether the operation is a blind write: neither its output nor the next state depends on the
-   * current state. Speeds up histories with indeterminate operations; when in doubt, false.
-   */
-  isBlind?(input: Input): boolean;
-  /** The state that this output requires, if it is legal in exactly one. */
-  needs?(input: Input, output: Output | undefined): State | undefined;
-  /**
-   * The state that a mutating operation produces, if that does not depend on the previous state.
-   * With `needs`, this lets the search prune as soon as a required state has become unreachable.
-   * Returning undefined for one operation turns that pruning off for the whole history. Either
-   * method also lets the explanation of a long history start at a point where the state is known.
-   */
-  leaves?(input: Input, output: Output | undefined): State | undefined;
-  /**
-   * Builds a test of necessary conditions for the rest of a history. It is called once with the
-   * operations in call order, and the test then runs in many states. Makes histories with many
-   * concurrent appends tractable.
-   */
-  lookAhead?(operations: readonly Operation<Input, Output>[]): LookAhead<State> | undefined;
-  /**
-   * Builds a function that maps equivalent states to one representative. States are equivalent if
-   * these operations cannot distinguish them, even after further steps.
-   */
-  representative?(
-    operations: readonly Operation<Input, Output>[],
-  ): ((state: State) => State) | undefined;
-  /** Formats an operation for messages, such as `get x → 3`. */
-  describe(input: Input, output: Output | undefined): string;
-  /** The value that the operation writes, if its input determines it. Used in explanations. */
-  written?(input: Input): string | undefined;
-  /** The value that a successful read returned. Used in explanations. */
-  seen?(input: Input, output: Output | undefined): string | undefined;
-  /** The model behaves exactly like `growOnlySet`, which is checked without a search. */
-  readonly isGrowingSet?: true;
-}
-
-/**
- * Returns false if the remaining operations cannot be linearized from `state`. `isLinearized(i)`
- * says which ones already are. It may call `blame(i)` with an operation that has become impossible;
- * the explanation starts there.
- */
-export type LookAhead<State> = (
-  state: State,
-  isLinearized: (operation: number) => boolean,
-  blame?: (operation: number) => void,
-) => boolean;
+export type { LookAhead, Model };
 
 const formatValue = (value: unknown): string =>
-  typeof value === 'string' || value instanceof CompositeValue
-    ? `${value}`
-    : (JSON.stringify(value) ?? 'nothing');
+  typeof value === 'string' || value instanceof CompositeValue ? `${value}` : formatJson(value);
 
 // ── Registers ───────────────────────────────────────────────────────────────────────────────────
 
@@ -88,25 +22,31 @@ export type RegisterInput<Value> =
   | { readonly kind: 'cas'; readonly from: Value; readonly to: Value };
 
 /** A read returns the value, and a compare-and-set returns whether it succeeded. */
-export type RegisterOutput<Value> = Value | boolean | undefined;
+export type RegisterOutput<Value> = { readonly value: Value } | { readonly done: boolean };
+
+function stepRegister<Value>(
+  state: Value,
+  input: RegisterInput<Value>,
+  output: RegisterOutput<Value> | undefined,
+): Value | undefined {
+  if (input.kind === 'write') return input.value;
+  if (input.kind === 'read') {
+    const isRight = output === undefined || ('value' in output && isSameValue(output.value, state));
+    return isRight ? state : undefined;
+  }
+  const done = isSameValue(state, input.from);
+  if (output !== undefined && (!('done' in output) || output.done !== done)) return undefined;
+  return done ? input.to : state;
+}
 
 /** One register with read, write, and compare-and-set. */
 export function casRegister<Value>(
   initial: Value,
-): Model<Value, RegisterInput<Value>, { readonly value: Value } | { readonly done: boolean }> {
+): Model<Value, RegisterInput<Value>, RegisterOutput<Value>> {
   return {
     name: 'register',
     initial,
-    step(state, input, output) {
-      if (input.kind === 'write') return input.value;
-      if (input.kind === 'read') {
-        const isRight = output === undefined || ('value' in output && output.value === state);
-        return isRight ? state : undefined;
-      }
-      const done = state === input.from;
-      if (output !== undefined && (!('done' in output) || output.done !== done)) return undefined;
-      return done ? input.to : state;
-    },
+    step: stepRegister,
     isRead: (input, output) =>
       input.kind === 'read' ||
       (input.kind === 'cas' && output !== undefined && 'done' in output && !output.done),
@@ -373,6 +313,19 @@ export type MultiRegisterInput = readonly (
   | { readonly kind: 'write'; readonly key: string; readonly value: unknown }
 )[];
 
+function stepRegisters(
+  state: Readonly<Record<string, unknown>>,
+  input: MultiRegisterInput,
+  output: readonly unknown[] | undefined,
+) {
+  let current = state;
+  for (const [i, part] of input.entries()) {
+    if (part.kind === 'write') current = { ...current, [part.key]: part.value };
+    else if (output !== undefined && !isSameValue(output[i], current[part.key])) return undefined;
+  }
+  return current;
+}
+
 /** Several registers, which one operation can read and write together. */
 export function multiRegister(
   initial: Readonly<Record<string, unknown>>,
@@ -380,14 +333,7 @@ export function multiRegister(
   return {
     name: 'multi-register',
     initial,
-    step(state, input, output) {
-      let current = state;
-      for (const [i, part] of input.entries()) {
-        if (part.kind === 'write') current = { ...current, [part.key]: part.value };
-        else if (output !== undefined && output[i] !== current[part.key]) return undefined;
-      }
-      return current;
-    },
+    step: stepRegisters,
     isRead: (input) => input.every((part) => part.kind === 'read'),
     describe: (input, output) =>
       input

@@ -4,6 +4,7 @@
  * same behaviour without them.
  */
 import { describe, expect, test } from 'vitest';
+import { multiRegisterReader } from '../testing/histories/multi-register.ts';
 import {
   readRecording,
   recorded,
@@ -11,18 +12,15 @@ import {
   whyUnreadable,
 } from '../testing/histories/recorded.ts';
 import { verifiedVerdict } from '../testing/histories/verify.ts';
+import type { Claim } from './claim.ts';
 import { explainViolation } from './explain/explain.ts';
-import {
-  kvReader,
-  type ModelReader,
-  multiRegisterReader,
-  mutexReader,
-  readOperations,
-  registerReader,
-} from './formats/objects.ts';
+import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
+import { type ModelReader, readOperations } from './formats/reader.ts';
 import { readTransactions } from './formats/transactions.ts';
+import { judgeQuestion } from './judge.ts';
 import { checkLinearizability, partition } from './linearizability/check.ts';
+import { questionOfFile } from './question.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import type { MicroOperation, TransactionHistory } from './transactions/columns.ts';
 import { describeTransactionResult } from './transactions/describe.ts';
@@ -34,6 +32,7 @@ if (WHY_NO_RECORDINGS) {
   describe('Porcupine', porcupineTests);
   describe('Knossos', knossosTests);
   describe('Elle', elleTests);
+  describe('elle-cli', invariantTests);
   describe('AWDIT', awditTests);
 }
 
@@ -139,6 +138,24 @@ function elleTests(): void {
       expect(anomalies.map(({ name }) => name)).toEqual(['garbage-read']);
     },
   );
+}
+
+/** The verdicts of elle-cli's test.sh. */
+function invariantTests(): void {
+  test.for<[string, Claim, string]>([
+    ['jepsen/bank.edn', { model: 'bank', total: 100, allowNegative: true }, 'ok'],
+    ['jepsen/bank.json', { model: 'bank', total: 100, allowNegative: true }, 'ok'],
+    ['jepsen/bank-tidb.edn', { model: 'bank' }, 'violated'],
+    ['jepsen/bank-negative-balances.json', { model: 'bank' }, 'violated'],
+    ['jepsen/set.edn', { model: 'set-full' }, 'ok'],
+    ['jepsen/counter.edn', { model: 'counter' }, 'ok'],
+    ['custom/comments.edn', { model: 'comments' }, 'violated'],
+  ])('%s', ([name, claim, verdict], { skip }) => {
+    const why = whyUnreadable(`elle-cli/${name}`);
+    if (why) skip(why);
+    const raw = readHistory(readRecording(`elle-cli/${name}`));
+    expect(judgeQuestion(questionOfFile(raw, claim, { isEtcdLog: false })).verdict).toBe(verdict);
+  });
 }
 
 /** AWDIT files each history under the strongest model that holds. */

@@ -52,8 +52,41 @@ export function canonicalJson(value: unknown): string {
   if (value === null || value === undefined) return 'null';
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   if (typeof value !== 'object' || value instanceof CompositeValue) return String(value);
-  const entries = Object.entries(value).map(
+  if (value instanceof Set) return `[${Array.from(value, canonicalJson).sort().join(',')}]`;
+  if (value instanceof Date) return JSON.stringify(value);
+  const entries = entriesOf(value).map(
     ([key, of]) => `${JSON.stringify(key)}:${canonicalJson(of)}`,
   );
   return `{${entries.sort().join(',')}}`;
 }
+
+/** The entries of a `Map` or an object, with their keys as strings. */
+export function entriesOf(value: object): [string, unknown][] {
+  if (!(value instanceof Map)) return Object.entries(value);
+  return Array.from(value, ([key, of]) => [typeof key === 'string' ? key : canonicalJson(key), of]);
+}
+
+const DEPTH_SHOWN_MAX = 8;
+
+/** Formats any value for a message: as JSON, also if it has a bigint, a `Map` or a `Set`. */
+export function formatJson(value: unknown, ancestors: readonly object[] = []): string {
+  if (value === undefined) return 'nothing';
+  if (typeof value === 'string' || value instanceof Date) return JSON.stringify(value);
+  if (typeof value === 'function') return 'a function';
+  if (value === null || typeof value !== 'object' || value instanceof CompositeValue)
+    return String(value);
+  if (ancestors.includes(value) || ancestors.length > DEPTH_SHOWN_MAX) return '…';
+  const path = [...ancestors, value];
+  if (Array.isArray(value) || value instanceof Set)
+    return `[${Array.from(value, (item) => formatJson(item ?? null, path)).join(',')}]`;
+  const entries = entriesOf(value)
+    .filter(([, of]) => of !== undefined)
+    .map(([key, of]) => `${JSON.stringify(key)}:${formatJson(of, path)}`);
+  return `{${entries.join(',')}}`;
+}
+
+export const truncate = (text: string, length = 60) =>
+  text.length > length ? `${text.slice(0, length - 1)}…` : text;
+
+/** Formats a value of any size for an error message. */
+export const quote = (value: unknown) => truncate(formatJson(value));

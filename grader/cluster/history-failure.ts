@@ -1,7 +1,7 @@
 /** Turns the verdict of the linearizability checker into the failure that a scenario reports. */
 
 import type { History } from '../checkers/history.ts';
-import { judgeHistory } from '../checkers/judge.ts';
+import { judgeSimulated } from '../checkers/judge.ts';
 import type { Model } from '../checkers/models.ts';
 import type { Failure } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
@@ -11,7 +11,7 @@ export function judgeLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
 ): Failure | { readonly undecided: string } | undefined {
-  const { grounds: evidence } = judgeHistory(history, { model, showTime: seconds });
+  const { grounds: evidence } = judgeSimulated(history, { model, showTime: seconds });
   if (evidence.type === 'order') return undefined;
   if (evidence.type === 'limit') return { undecided: evidence.why };
   if (evidence.type === 'no-order')

@@ -152,10 +152,11 @@ export async function runInThread<Job, Result, Event = never>(
 
 /** Answers the jobs of a {@link WorkerThread}. `emit` sends an event while a job is running. */
 export function serveThreadJobs<Job, Result, Event = never>(
-  handle: (job: Job, emit: (event: Event) => void) => Result,
+  handle: (job: Job, emit: (event: Event) => void) => Result | Promise<Result>,
 ): void {
   const post = (message: ThreadMessage<Result, Event>) => parentPort?.postMessage(message);
-  parentPort?.on('message', (job: Job) => {
-    post({ type: 'result', result: handle(job, (event) => post({ type: 'event', event })) });
+  parentPort?.on('message', async (job: Job) => {
+    const result = await handle(job, (event) => post({ type: 'event', event }));
+    post({ type: 'result', result });
   });
 }

@@ -23,7 +23,9 @@ export const GRADER_LAYERS = {
   runners: 'runs the seeds of a scenario: in the simulation, on servers, or in the model checker',
   grading: 'turns many runs into a report',
   report: 'a report for people and for other programs',
-  viewer: 'the HTML pages of a run and of a specification',
+  viewer: 'the HTML pages of a run, a history and a specification',
+  'store-testing':
+    '`faultlab/checkers`: a recorder, a proxy and matchers for tests of a user’s store',
   course: 'a whole class: rosters, deadlines, tables of marks',
   authoring: 'creates, checks and exports labs',
   app: 'the course in a browser: what `lab open` serves and `lab site` writes',

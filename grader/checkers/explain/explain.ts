@@ -5,6 +5,7 @@
 
 import { byCall, type Operation } from '../history.ts';
 import { checkLinearizability, type Refutation } from '../linearizability/check.ts';
+import type { Proof } from '../linearizability/direct-method.ts';
 import { addTo } from '../lists.ts';
 import type { Model } from '../models.ts';
 import { appendAnomalyCore, hasAppends } from './appends.ts';
@@ -16,14 +17,9 @@ import {
   shortHistoryBudget,
 } from './budgeted-checker.ts';
 import { asUnconstrained, minimizeCore, type ViolatingCore } from './core.ts';
-import {
-  describeOperation,
-  matchPattern,
-  OPERATIONS_DRAWN_MAX,
-  type PatternContext,
-  shortenOperation,
-} from './patterns.ts';
+import { matchPattern, type PatternContext } from './patterns.ts';
 import { staleReadCore } from './stale-read.ts';
+import { describeOperation, drawTimeline, type Wording } from './timeline.ts';
 import { modelStartingAfter, windowCore } from './window.ts';
 
 export interface Contradiction<Input = unknown, Output = unknown> {
@@ -40,6 +36,8 @@ export interface Contradiction<Input = unknown, Output = unknown> {
 export interface ExplainOptions {
   /** Formats a time. @default String */
   readonly showTime?: (time: number) => string;
+  /** Whether a legal timing must keep an operation apart from its client's others. @default 'sequential' */
+  readonly clients?: 'sequential' | 'interchangeable';
 }
 
 /** From this many operations on, only a part of the history is searched for the core. */
@@ -53,8 +51,9 @@ const LONG_HISTORY_WITH_APPENDS = 100;
 export function explainViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   refutation: Refutation<Input, Output>,
-  { showTime = String }: ExplainOptions = {},
+  { showTime = String, clients = 'sequential' }: ExplainOptions = {},
 ): Contradiction<Input, Output> {
+  if (refutation.proof) return explainProof({ model, formatTime: showTime }, refutation.proof);
   const history = refutation.operations;
   const isLong = history.length >= (hasAppends(history) ? LONG_HISTORY_WITH_APPENDS : LONG_HISTORY);
   const budget = isLong ? longHistoryBudget(refutation) : shortHistoryBudget();
@@ -67,7 +66,7 @@ export function explainViolation<State, Input, Output>(
       pattern: 'denied-write',
       sentence: `${describeOperation(context, write)} took effect all the same: ${describeOperation(context, read)} saw it.`,
       core: denied,
-      picture: drawTimeline(context),
+      picture: drawTimeline(context, denied),
     };
   }
   const core = isLong
@@ -76,10 +75,25 @@ export function explainViolation<State, Input, Output>(
   const context = { model, history, core, formatTime: showTime, checker };
   const { witnesses, ...match } = matchPattern(context);
   const coreContext = isLong ? restrictToCore(context) : context;
-  const legalIf = isLong && hasAppends(history) ? undefined : describeLegalTiming(coreContext);
+  const legalIf =
+    isLong && hasAppends(history) ? undefined : describeLegalTiming(coreContext, clients);
   const proof = isLong && witnesses && ([...witnesses, core.culprit] as typeof history);
   const drawn = proof ? { ...core, operations: proof.toSorted(byCall) } : core;
-  return { ...match, legalIf, core: drawn, picture: drawTimeline({ ...context, core: drawn }) };
+  return { ...match, legalIf, core: drawn, picture: drawTimeline(context, drawn) };
+}
+
+/** Words the proof of a direct method. */
+export function explainProof<Input, Output>(
+  wording: Wording<Input, Output>,
+  { pattern, culprit, witnesses, sentence }: Proof<Input, Output>,
+): Contradiction<Input, Output> {
+  const operations = [...witnesses, culprit].sort(byCall);
+  return {
+    pattern,
+    sentence: sentence((operation) => describeOperation(wording, operation)),
+    core: { operations, culprit, relaxed: [] },
+    picture: drawTimeline(wording, { operations, culprit }),
+  };
 }
 
 /** Tries the cheapest method first. */
@@ -148,70 +162,41 @@ function deniedWriteCore<S, I, O>(
 }
 
 /** Describes a change to the culprit's call or return time that would make the history legal. */
-function describeLegalTiming<S, I, O>({
-  core,
-  formatTime,
-  checker,
-}: PatternContext<S, I, O>): string | undefined {
+function describeLegalTiming<S, I, O>(
+  { core, history, formatTime, checker }: PatternContext<S, I, O>,
+  clients: ExplainOptions['clients'],
+): string | undefined {
   const { culprit } = core;
+  const isOwn = (op: Operation) =>
+    clients === 'sequential' &&
+    op.client === culprit.client &&
+    op.outcome === 'ok' &&
+    op !== culprit;
+  const own = history.filter(isOwn);
   const others = core.operations.filter((op) => op !== culprit);
   const unconstrained = core.relaxed.map(asUnconstrained);
-  // The changed operation gets its own client, so that session order does not constrain it.
-  const isLegal = (changed: Operation<I, O>) =>
+  const isLegal = (changed: Operation<I, O>, client = '') =>
     !checker.isExhausted &&
-    checker.verdict([...others, ...unconstrained, { ...changed, client: '' }]) === 'ok';
+    checker.verdict([...others, ...unconstrained, { ...changed, client }]) === 'ok';
+  /** A client begins an operation only when its last one has ended. */
+  const isPossible = (changed: Operation<I, O>) =>
+    own.length === 0 ||
+    (own.every((op) => op.returnAt <= changed.callAt || op.callAt >= changed.returnAt) &&
+      isLegal(changed, culprit.client));
   if (isLegal({ ...culprit, callAt: Number.NEGATIVE_INFINITY })) {
     const ends = others
       .map((op) => op.returnAt)
       .filter((t) => Number.isFinite(t) && t < culprit.callAt);
     const latest = ends.sort((a, b) => b - a).find((t) => isLegal({ ...culprit, callAt: t }));
-    if (latest !== undefined) return `legal if it had begun by ${formatTime(latest)}`;
+    if (latest !== undefined && isPossible({ ...culprit, callAt: latest }))
+      return `legal if it had begun by ${formatTime(latest)}`;
   }
   if (isLegal({ ...culprit, returnAt: Number.POSITIVE_INFINITY })) {
     const starts = others.map((op) => op.callAt).filter((t) => t > culprit.returnAt);
     const first = starts.sort((a, b) => a - b).find((t) => isLegal({ ...culprit, returnAt: t }));
-    if (first !== undefined) return `legal if it had ended at ${formatTime(first)} or later`;
+    if (first !== undefined && isPossible({ ...culprit, returnAt: first }))
+      return `legal if it had ended at ${formatTime(first)} or later`;
   }
   const timeless = { ...culprit, callAt: -Infinity, returnAt: Infinity };
-  return isLegal(timeless) ? 'legal if real time did not matter' : undefined;
-}
-
-const PICTURE_WIDTH = 78;
-
-/** Draws one lane for each client, with time from left to right, and a numbered legend. */
-function drawTimeline<S, I, O>(context: PatternContext<S, I, O>): string[] {
-  const { core, formatTime, model } = context;
-  const drawn = core.operations.slice(-OPERATIONS_DRAWN_MAX);
-  const times = [...new Set(drawn.flatMap((op) => [op.callAt, op.returnAt]))]
-    .filter(Number.isFinite)
-    .sort((a, b) => a - b);
-  const clients = [...new Set(drawn.map((op) => op.client))];
-  const margin = Math.max(...clients.map((c) => c.length)) + 2;
-  // The drawing is not to scale: consecutive events are equally far apart.
-  const step = Math.max(3, Math.min(12, Math.floor((PICTURE_WIDTH - margin - 3) / times.length)));
-  const column = (time: number) => margin + step * times.indexOf(time);
-  const lanes = clients.map((client) => {
-    const lane = client.padEnd(PICTURE_WIDTH + margin).split('');
-    for (const [i, op] of drawn.entries()) {
-      if (op.client !== client) continue;
-      const from = column(op.callAt);
-      const isOpen = !Number.isFinite(op.returnAt);
-      const to = isOpen
-        ? Math.min(PICTURE_WIDTH - 2, column(times.at(-1) as number) + 2)
-        : column(op.returnAt);
-      for (let x = from; x <= to; x++) lane[x] = '─';
-      lane[from] = '├';
-      lane[to] = isOpen ? '…' : '┤';
-      const middle = Math.floor((from + to) / 2);
-      lane[middle === from ? from + 1 : middle] = String(i + 1);
-    }
-    return lane.join('').trimEnd().slice(0, PICTURE_WIDTH);
-  });
-  const list = drawn.map((op, i) => {
-    const description = model.describe(op.input, op.outcome === 'ok' ? op.output : undefined);
-    const end = Number.isFinite(op.returnAt) ? formatTime(op.returnAt) : 'never answered';
-    const mark = op === core.culprit ? '  <' : '';
-    return `${i + 1}  ${op.client.padEnd(margin - 2)}  ${shortenOperation(description, 44)}  ${formatTime(op.callAt)} – ${end}${mark}`;
-  });
-  return [...lanes.slice(0, 12), '', ...list];
+  return own.length === 0 && isLegal(timeless) ? 'legal if real time did not matter' : undefined;
 }

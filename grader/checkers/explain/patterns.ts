@@ -6,9 +6,7 @@ import type { Model } from '../models.ts';
 import { AppendIndex, appendedBy, hasAppends } from './appends.ts';
 import type { BudgetedChecker } from './budgeted-checker.ts';
 import { asUnconstrained, type ViolatingCore } from './core.ts';
-
-/** A timeline shows at most this many operations, the last ones of the core. */
-export const OPERATIONS_DRAWN_MAX = 9;
+import { describeOperation, OPERATIONS_DRAWN_MAX } from './timeline.ts';
 
 export interface PatternContext<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
@@ -23,26 +21,6 @@ interface PatternMatch {
   readonly sentence: string;
   /** The operations that contradict the culprit, if the sentence depends on no others. */
   readonly witnesses?: readonly Operation[];
-}
-
-/**
- * Shortens the description of an operation in its middle. The verb and the key identify it, and the
- * end of a value is where appends differ.
- */
-export function shortenOperation(description: string, length: number): string {
-  if (description.length <= length) return description;
-  const head = /^\S{1,16}(?: [^\s=]{1,12})?/.exec(description)?.[0] ?? '';
-  return `${head} …${description.slice(head.length + 2 - length)}`;
-}
-
-/** Formats an operation as in `c1's get x → 3 at 1.204 s`. */
-export function describeOperation<S, I, O>(
-  { model, formatTime }: PatternContext<S, I, O>,
-  operation: Operation<I, O>,
-): string {
-  const { client, input, output, outcome, returnAt, callAt } = operation;
-  const description = model.describe(input, outcome === 'ok' ? output : undefined);
-  return `${client}'s ${shortenOperation(description, 64)} at ${formatTime(Number.isFinite(returnAt) ? returnAt : callAt)}`;
 }
 
 const seenBy = <S, I, O>({ model }: PatternContext<S, I, O>, op: Operation<I, O>) =>

@@ -7,16 +7,18 @@ import {
   queue,
   type SetInput,
 } from '../models.ts';
-import { canonicalJson } from '../value.ts';
-import { HistoryError, type RawOperation } from './events.ts';
+import { canonicalJson, quote } from '../value.ts';
+import { HistoryError } from './form.ts';
 import {
-  commonFields,
   type Keyed,
   type ModelReader,
+  operationOf,
   perKey,
+  requireAcknowledged,
   required,
   throwUnknownOperation,
-} from './objects.ts';
+} from './reader.ts';
+import type { RawOperation } from './recording.ts';
 
 /** Formats an element. A string loses its quotes unless it could be mistaken for another type. */
 function elementOf(value: unknown): string {
@@ -24,6 +26,13 @@ function elementOf(value: unknown): string {
   return isWord && value !== 'null' && value !== 'true' && value !== 'false'
     ? value
     : canonicalJson(value);
+}
+
+/** The elements that a read of a set returned. */
+export function elementsOf(raw: RawOperation): string[] {
+  const elements = required(raw, 'answered') ?? [];
+  if (Array.isArray(elements) || elements instanceof Set) return Array.from(elements, elementOf);
+  throw new HistoryError(raw.line, `a set was read as ${quote(elements)}; expected its elements`);
 }
 
 /** Reads a counter. A history whose sum could exceed the safe integers is rejected. */
@@ -39,12 +48,12 @@ export function counterReader(): ModelReader<
   };
   return {
     model: perKey(counter),
-    read(raw) {
-      const { f, key } = raw;
+    read(raw, key) {
+      const { f } = raw;
       if (f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
         const value = requireInteger(raw, required(raw, 'answered'));
-        return { ...commonFields(raw), input: { kind: 'read', key }, output: { value } };
+        return operationOf(raw, { kind: 'read', key }, { value });
       }
       const isIncrement = f === 'add' || f === 'increment' || f === 'inc';
       if (!isIncrement && f !== 'decrement' && f !== 'dec')
@@ -53,34 +62,30 @@ export function counterReader(): ModelReader<
       magnitudeSum += Math.abs(by);
       if (!Number.isSafeInteger(magnitudeSum))
         throw new HistoryError(raw.line, 'the sum is too large to be exact');
-      return { ...commonFields(raw), input: { kind: 'add', key, by: isIncrement ? by : -by } };
+      requireAcknowledged(raw);
+      return operationOf(raw, { kind: 'add', key, by: isIncrement ? by : -by });
     },
   };
 }
 
-/** Reads a grow-only set. A read returns all elements, in any order. */
+/** Reads a grow-only set. A read returns all elements, in any order. Maelstrom adds by `broadcast`. */
 export const setReader: ModelReader<
   readonly string[],
   Keyed<SetInput>,
   { readonly values: readonly string[] }
 > = {
   model: { ...perKey(growOnlySet), isGrowingSet: true },
-  read(raw) {
-    const { f, key } = raw;
-    if (f === 'add') {
+  read(raw, key) {
+    const { f } = raw;
+    if (f === 'add' || f === 'broadcast') {
       const value = elementOf(required(raw, 'asked'));
-      return { ...commonFields(raw), input: { kind: 'add', key, value } };
+      requireAcknowledged(raw);
+      return operationOf(raw, { kind: 'add', key, value });
     }
     if (f !== 'read') return throwUnknownOperation(raw, ['add', 'read']);
     if (raw.outcome !== 'ok') return undefined;
-    const elements = required(raw, 'answered') ?? [];
-    if (!Array.isArray(elements))
-      throw new HistoryError(
-        raw.line,
-        `a set was read as ${canonicalJson(elements)}; expected its elements`,
-      );
-    const values = [...new Set(elements.map(elementOf))];
-    return { ...commonFields(raw), input: { kind: 'read', key }, output: { values } };
+    const values = [...new Set(elementsOf(raw))];
+    return operationOf(raw, { kind: 'read', key }, { values });
   },
 };
 
@@ -93,16 +98,17 @@ export const queueReader: ModelReader<
   { readonly value: string | null }
 > = {
   model: perKey(queue),
-  read(raw) {
-    const { f, key } = raw;
+  read(raw, key) {
+    const { f } = raw;
     if (f === 'enqueue') {
       const value = elementOf(required(raw, 'asked'));
-      return { ...commonFields(raw), input: { kind: 'enqueue', key, value } };
+      requireAcknowledged(raw);
+      return operationOf(raw, { kind: 'enqueue', key, value });
     }
-    if (f !== 'dequeue') return throwUnknownOperation(raw, ['enqueue', 'dequeue']);
-    const operation = { ...commonFields(raw), input: { kind: 'dequeue', key } } as const;
-    if (raw.outcome !== 'ok') return operation;
+    if (f !== 'dequeue') return throwUnknownOperation(raw, ['enqueue', 'dequeue', 'drain']);
+    if (raw.outcome !== 'ok') return operationOf(raw, { kind: 'dequeue', key });
     const answer = required(raw, 'answered');
-    return { ...operation, output: { value: answer === null ? null : elementOf(answer) } };
+    const value = answer === null ? null : elementOf(answer);
+    return operationOf(raw, { kind: 'dequeue', key }, { value });
   },
 };

@@ -4,8 +4,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeHistory } from './decode.ts';
-import { HistoryError } from './events.ts';
+import { HistoryError } from './form.ts';
 import { readHistory } from './read.ts';
 
 const EVENTS = [
@@ -41,7 +40,7 @@ const FILES: Readonly<Record<string, string>> = {
 /** Counts the invocations and completions that were read. Rethrows any error but a HistoryError. */
 function count(bytes: Buffer): number | 'refused' {
   try {
-    const operations = readHistory(decodeHistory(bytes));
+    const operations = readHistory(bytes.toString());
     return operations.length + operations.filter(({ outcome }) => outcome !== 'unknown').length;
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;

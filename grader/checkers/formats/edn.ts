@@ -5,196 +5,175 @@
  * BigInt. Tags are skipped.
  */
 import { canonicalJson } from '../value.ts';
-import { DEPTH_MAX, type Form, ParseError } from './form.ts';
+import { EdnScanner, END, INCOMPLETE } from './edn-scanner.ts';
+import {
+  CLOSE_MAP,
+  CLOSE_VECTOR,
+  DEPTH_MAX,
+  HistoryError,
+  type OnForm,
+  OPEN_MAP,
+  OPEN_VECTOR,
+  type Parser,
+  QUOTE,
+} from './form.ts';
 
-const WHITESPACE = /[\s,]/;
-const ATOM = /[^\s,()[\]{}";]*/y;
-const STRING_CHARS = /[^"\\\n\r]*/y;
-const CLOSING: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
-const ESCAPES: Readonly<Record<string, string>> = {
-  n: '\n',
-  t: '\t',
-  r: '\r',
-  '"': '"',
-  '\\': '\\',
-};
+const HASH = 35;
+const OPEN_LIST = 40;
+const CLOSE_LIST = 41;
 
-/** Parses all top-level forms. @throws {ParseError} */
-export function readEdn(text: string): Form[] {
-  const reader = new EdnReader(text);
-  const forms: Form[] = [];
-  while (reader.skip()) forms.push({ line: reader.line, value: reader.read() });
-  return forms;
+const CLOSING = { '(': CLOSE_LIST, '[': CLOSE_VECTOR, '{': CLOSE_MAP, '#{': CLOSE_MAP } as const;
+type Opening = keyof typeof CLOSING;
+
+const notClosed = (open: Opening) =>
+  `"${open}" is not closed by "${String.fromCharCode(CLOSING[open])}"`;
+
+/** Parses the first form, and returns it with the text after it. @throws {HistoryError} */
+export function readEdnForm(text: string, line = 1): { value: unknown; rest: string } {
+  const reader = new EdnReader();
+  reader.text = text;
+  reader.line = line;
+  return { value: reader.form(0), rest: text.slice(reader.at) };
 }
 
-/** Parses the first form and ignores the rest. @throws {ParseError} */
-export function readEdnForm(text: string): unknown {
-  return new EdnReader(text).read();
-}
-
-/** Like `readEdn`, but flattens top-level lists and vectors. @throws {ParseError} */
-export function readEdnItems(text: string): Form[] {
-  const reader = new EdnReader(text);
-  const forms: Form[] = [];
-  while (reader.skip())
-    if (!reader.readEach((form) => forms.push(form)))
-      forms.push({ line: reader.line, value: reader.read() });
-  return forms;
-}
-
-class EdnReader {
-  readonly #text: string;
-  #at = 0;
-  #depth = 0;
+/** Parses a sequence of forms. A top-level list or vector is flattened into its elements. */
+export class EdnParser implements Parser {
+  readonly #reader = new EdnReader();
+  readonly #onForm: OnForm;
+  /** The top-level list or vector that is being read. */
+  #list: { readonly open: Opening; readonly line: number } | undefined;
   line = 1;
 
-  constructor(text: string) {
-    this.#text = text;
+  constructor(onForm: OnForm) {
+    this.#onForm = onForm;
   }
 
-  /** Skips whitespace and comments. Returns false at the end of the input. */
-  skip(): boolean {
-    for (; this.#at < this.#text.length; this.#at++) {
-      const char = this.#text[this.#at] as string;
-      if (this.#isLineBreak()) this.line++;
-      else if (char === ';') {
-        while (this.#at + 1 < this.#text.length && !this.#isLineBreak(this.#at + 1)) this.#at++;
-      } else if (!WHITESPACE.test(char)) return true;
+  parse(text: string, { isLast }: { readonly isLast: boolean }): number {
+    const reader = Object.assign(this.#reader, { text, isLast, at: 0, line: this.line });
+    let parsed = 0;
+    try {
+      for (let hasMore = true; hasMore; ) {
+        hasMore = this.#next();
+        parsed = reader.at;
+        this.line = reader.line;
+      }
+    } catch (error) {
+      if (error !== INCOMPLETE) throw error;
     }
-    return false;
+    if (isLast && this.#list) throw new HistoryError(this.#list.line, notClosed(this.#list.open));
+    return parsed;
   }
 
-  /** A line ends with LF, CRLF or CR. */
-  #isLineBreak(at = this.#at): boolean {
-    const char = this.#text[at];
-    return char === '\n' || (char === '\r' && this.#text[at + 1] !== '\n');
-  }
-
-  /** Visits the elements of the list or vector that starts here. Returns false if none does. */
-  readEach(each: (form: Form) => void): boolean {
-    const open = this.#text[this.#at] as string;
-    if (open !== '[' && open !== '(') return false;
-    this.#items(open, CLOSING[open] as string, (value, line) => each({ value, line }));
+  /** Reads one element or bracket. Returns false at the end of the text. */
+  #next(): boolean {
+    const reader = this.#reader;
+    const char = reader.peekForm(0);
+    const { line } = reader;
+    if (char === END) return false;
+    if (this.#list === undefined && (char === OPEN_VECTOR || char === OPEN_LIST)) {
+      this.#list = { open: char === OPEN_LIST ? '(' : '[', line };
+      reader.at++;
+    } else if (this.#list !== undefined && char === CLOSING[this.#list.open]) {
+      this.#list = undefined;
+      reader.at++;
+    } else this.#onForm(reader.form(0), line);
     return true;
   }
+}
 
-  read(): unknown {
-    if (this.#depth >= DEPTH_MAX)
-      throw new ParseError(this.line, `a form is nested ${DEPTH_MAX} deep`);
-    this.#depth++;
-    const value = this.#form();
-    this.#depth--;
-    return value;
-  }
+class EdnReader extends EdnScanner {
+  /** The elements of all open collections. An array that is cut from it has no spare capacity. */
+  readonly #elements: unknown[] = [];
+  #elementCount = 0;
 
-  #form(): unknown {
-    if (!this.skip()) throw new ParseError(this.line, 'the text ends inside a form');
-    const char = this.#text[this.#at] as string;
-    if (char === '"') return this.#string();
-    if (char in CLOSING) return this.#collection(char);
-    if (char === '#') return this.#dispatch();
-    if (char === ')' || char === ']' || char === '}') {
-      throw new ParseError(this.line, `"${char}" closes nothing`);
+  /** Like `peek`, but also skips the forms that `#_` discards. */
+  peekForm(depth: number): number {
+    let char = this.peek();
+    for (; char === HASH && this.text[this.at + 1] === '_'; char = this.peek()) {
+      this.at += 2;
+      this.form(depth + 1);
     }
-    return this.#atom();
+    return char;
   }
 
-  #collection(open: string): unknown {
-    const startLine = this.line;
-    const items: unknown[] = [];
-    this.#items(open, CLOSING[open] as string, (item) => items.push(item));
-    if (open !== '{') return items;
-    if (items.length % 2 === 1) throw new ParseError(startLine, 'a map has a key without a value');
-    const pairs: [string, unknown][] = [];
-    for (let i = 0; i < items.length; i += 2) {
-      const key = items[i];
-      pairs.push([typeof key === 'string' ? key : canonicalJson(key), items[i + 1]]);
+  form(depth: number): unknown {
+    this.#requireDepth(depth);
+    if (depth === 0) this.#elementCount = 0;
+    return this.#formAt(this.peekForm(depth), depth);
+  }
+
+  #requireDepth(depth: number): void {
+    if (depth >= DEPTH_MAX) throw new HistoryError(this.line, `a form is nested ${DEPTH_MAX} deep`);
+  }
+
+  #formAt(char: number, depth: number): unknown {
+    this.#requireDepth(depth);
+    switch (char) {
+      case QUOTE:
+        return this.string();
+      case OPEN_VECTOR:
+        return this.#sequence('[', depth);
+      case OPEN_LIST:
+        return this.#sequence('(', depth);
+      case OPEN_MAP:
+        return this.#map(depth);
+      case HASH:
+        return this.#setOrTagged(depth);
+      case CLOSE_LIST:
+      case CLOSE_VECTOR:
+      case CLOSE_MAP:
+        throw new HistoryError(this.line, `"${this.text[this.at]}" closes nothing`);
+      case END:
+        return this.endsEarly(this.line, 'the text ends inside a form');
+      default:
+        return this.atom();
     }
-    return Object.fromEntries(pairs);
   }
 
-  /** `#{…}` is a set, `#_form` is discarded, and `#tag form` is read as the form. */
-  #dispatch(): unknown {
-    const next = this.#text[this.#at + 1];
-    this.#at++;
-    if (next === '{') {
-      const items: [text: string, item: unknown][] = [];
-      this.#items('#{', '}', (item) => items.push([canonicalJson(item), item]));
-      return items.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, item]) => item);
+  #sequence(open: Opening, depth: number): unknown[] {
+    const { line } = this;
+    const close = CLOSING[open];
+    const start = this.#elementCount;
+    this.at++;
+    for (let char = this.peekForm(depth); char !== close; char = this.peekForm(depth)) {
+      if (char === END) this.endsEarly(line, notClosed(open));
+      const element = this.#formAt(char, depth + 1);
+      this.#elements[this.#elementCount++] = element;
     }
-    if (next === '_') {
-      this.#at++;
-      this.read();
-      return this.read();
+    this.at++;
+    const elements = this.#elements.slice(start, this.#elementCount);
+    this.#elementCount = start;
+    return elements;
+  }
+
+  #map(depth: number): object {
+    const { line } = this;
+    const map: Record<string, unknown> = {};
+    this.at++;
+    for (let char = this.peekForm(depth); char !== CLOSE_MAP; char = this.peekForm(depth)) {
+      if (char === END) this.endsEarly(line, notClosed('{'));
+      const key = this.#formAt(char, depth + 1);
+      const next = this.peekForm(depth);
+      if (next === END) this.endsEarly(line, notClosed('{'));
+      if (next === CLOSE_MAP) throw new HistoryError(line, 'a map has a key without a value');
+      const value = this.#formAt(next, depth + 1);
+      if (key === '__proto__')
+        Object.defineProperty(map, key, { value, enumerable: true, configurable: true });
+      else map[typeof key === 'string' ? key : canonicalJson(key)] = value;
     }
-    this.#atom();
-    return this.read();
+    this.at++;
+    return map;
   }
 
-  #items(open: string, close: string, each: (item: unknown, line: number) => void): void {
-    const startLine = this.line;
-    this.#at++;
-    for (;;) {
-      if (!this.skip()) throw new ParseError(startLine, `"${open}" is not closed by "${close}"`);
-      if (this.#text[this.#at] === close) break;
-      // `#_form` may be the last thing in a collection.
-      if (this.#text.startsWith('#_', this.#at)) {
-        this.#at += 2;
-        this.read();
-        continue;
-      }
-      const { line } = this;
-      each(this.read(), line);
+  /** `#{…}` is a set, and `#tag form` is read as the form. */
+  #setOrTagged(depth: number): unknown {
+    if (this.text[++this.at] !== '{') {
+      this.atom();
+      return this.form(depth + 1);
     }
-    this.#at++;
-  }
-
-  #string(): string {
-    let value = '';
-    const startLine = this.line;
-    for (this.#at++; this.#at < this.#text.length; this.#at++) {
-      value += this.#match(STRING_CHARS);
-      const char = this.#text[this.#at];
-      if (char === '"') {
-        this.#at++;
-        return value;
-      }
-      if (this.#isLineBreak()) this.line++;
-      if (char === '\\') value += this.#escape();
-      else value += char ?? '';
-    }
-    throw new ParseError(startLine, 'a string is not closed by a quote');
-  }
-
-  /** Reads an escape sequence, from the backslash up to its last character. */
-  #escape(): string {
-    const escaped = this.#text[++this.#at] ?? '';
-    const code = this.#text.slice(this.#at + 1, this.#at + 5);
-    if (escaped !== 'u' || !/^[\da-f]{4}$/i.test(code)) return ESCAPES[escaped] ?? escaped;
-    this.#at += 4;
-    return String.fromCharCode(Number.parseInt(code, 16));
-  }
-
-  #match(pattern: RegExp): string {
-    pattern.lastIndex = this.#at;
-    const found = pattern.exec(this.#text)?.[0] ?? '';
-    this.#at += found.length;
-    return found;
-  }
-
-  #atom(): unknown {
-    const start = this.#at;
-    const word = this.#match(ATOM);
-    if (word === '')
-      throw new ParseError(this.line, `"${this.#text[start]}" does not begin a form`);
-    if (word === 'nil') return null;
-    if (word === 'true' || word === 'false') return word === 'true';
-    if (/^[-+]?\d/.test(word)) {
-      const number = Number(word.replace(/[MN]$/, ''));
-      const isInteger = /^[-+]?\d+N?$/.test(word);
-      if (isInteger && !Number.isSafeInteger(number)) return BigInt(word.replace(/^\+|N$/g, ''));
-      if (!Number.isNaN(number)) return number;
-    }
-    return word.startsWith(':') ? word.slice(1) : word;
+    return this.#sequence('#{', depth)
+      .map((element) => ({ element, text: canonicalJson(element) }))
+      .sort((a, b) => (a.text < b.text ? -1 : 1))
+      .map(({ element }) => element);
   }
 }

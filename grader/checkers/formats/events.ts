@@ -1,122 +1,170 @@
 /**
  * Histories as logs of events, as Jepsen and Porcupine record them: an `invoke`, and later an `ok`,
  * `fail` or `info` of the same process. This module pairs the events into operations, independently
- * of any model.
+ * of any model. The time of an event is its index among those of clients.
  */
-import type { Outcome } from '../history.ts';
+import { countWhile } from '../lists.ts';
+import { canonicalJson, quote, truncate } from '../value.ts';
+import { EventOrder, requireProcessOrder, type Stamped } from './event-order.ts';
+import { HistoryError } from './form.ts';
+import type { Annotation, RawOperation, Recording } from './recording.ts';
 
-export interface LogEvent {
-  /** The line in the file, counted from 1. */
-  readonly line: number;
+export interface LogEvent extends Stamped {
   readonly type: string;
   /** Undefined if the file names no process. */
-  readonly process?: string;
-  /** The function, as in Jepsen: `read`, `append`, `txn` … */
+  readonly process?: unknown;
   readonly f: string;
   readonly value: unknown;
   readonly key?: unknown;
 }
 
-/** An operation as it was recorded, before a model interprets its values. */
-export interface RawOperation {
-  readonly line: number;
+interface Process {
   readonly client: string;
-  readonly f: string;
-  /** The key of the object. It may be any value. */
-  readonly key?: unknown;
-  /** The value of the invocation. */
-  readonly asked: unknown;
-  /** The value of the completion; meaningful for `ok` only. */
-  readonly answered: unknown;
-  readonly outcome: Outcome;
-  readonly callAt: number;
-  readonly returnAt: number;
-  /** The times are clock readings, not indices of events in the file. */
-  readonly hasTimestamps?: true;
-  /** The file has only completions, so `callAt` is just a lower bound of the call time. */
-  readonly lacksInvocation?: true;
-  /** The file names no process, so `client` is a name made up for this operation. */
-  readonly lacksProcess?: true;
-}
-
-/** A history that cannot be read. The message says what was found and what was expected. */
-export class HistoryError extends Error {
-  override readonly name = 'HistoryError';
-  readonly line: number;
-
-  constructor(line: number, message: string) {
-    super(message);
-    this.line = line;
-  }
+  pending: RawOperation | undefined;
+  /** See `EventOrder.invoke`. */
+  notBefore: number;
 }
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 
-/**
- * Pairs events by process, using the index of an event as its time. An operation that ends with
- * `info`, or has no completion, is indeterminate.
- *
- * @throws {HistoryError}
- */
-export function pairEvents(events: readonly LogEvent[]): RawOperation[] {
-  const open = new Map<string, Invocation>();
-  const done: RawOperation[] = [];
-  for (const { type, line } of events)
+export class EventPairer {
+  readonly #onCompleted: ((operation: RawOperation) => void) | undefined;
+  readonly #operations: RawOperation[] = [];
+  readonly #annotations: Annotation[] = [];
+  /** event → its line */
+  readonly #lines: number[] = [];
+  readonly #processes = new Map<unknown, Process>();
+  readonly #order = new EventOrder();
+  /** The events before the first invocation. If none follows, they are the history. */
+  #uninvoked: LogEvent[] | undefined = [];
+
+  /** @param onCompleted gets each operation that has ended with `ok` */
+  constructor(onCompleted?: (operation: RawOperation) => void) {
+    this.#onCompleted = onCompleted;
+  }
+
+  /** Adds a map with `:type`, `:f` and `:value`. @throws {HistoryError} */
+  addMap(map: unknown, line: number): void {
+    if (typeof map !== 'object' || map === null || Array.isArray(map))
+      throw new HistoryError(line, `${quote(map)} is not a map with :type, :f and :value`);
+    const fields: Record<string, unknown> = Object(map);
+    const { type, process, f = 'txn', value = null, key, index, time } = fields;
+    if (process === 'nemesis' || process === ':nemesis') {
+      this.annotate(`${f} ${value === null ? '' : quote(value)}`);
+      return;
+    }
+    if (typeof type !== 'string') throw new HistoryError(line, `${quote(map)} has no :type`);
+    this.add({ line, type, process: process ?? undefined, f: `${f}`, value, key, index, time });
+  }
+
+  /** @throws {HistoryError} */
+  add(event: LogEvent): void {
+    const { type, line } = event;
     if (!TYPES.includes(type))
       throw new HistoryError(line, `the type is "${type}"; expected ${TYPES.join(', ')}`);
-  if (!events.some(({ type }) => type === 'invoke')) return fromCompletionsOnly(events);
-  for (const [at, event] of events.entries()) {
-    const { type, process = 'p0', line } = event;
-    const call = open.get(process);
-    if (type === 'invoke') {
-      if (call !== undefined) {
-        const since = `line ${call.event.line}`;
-        throw new HistoryError(line, `process ${process} begins, but has been busy since ${since}`);
+    const at = this.#lines.push(line) - 1;
+    if (this.#uninvoked !== undefined) {
+      if (type !== 'invoke') {
+        this.#uninvoked.push(event);
+        return;
       }
-      open.set(process, { event, client: process, callAt: at });
-      continue;
+      for (const [i, earlier] of this.#uninvoked.entries()) this.#complete(earlier, i);
+      this.#uninvoked = undefined;
     }
-    if (call === undefined) {
-      if (type === 'info') continue; // a log message of the test, not an operation
-      throw new HistoryError(
-        line,
-        `process ${process} ends (${type}) an operation that it never began`,
-      );
-    }
-    open.delete(process);
-    if (event.f !== call.event.f) {
-      const began = `"${call.event.f}" in line ${call.event.line}`;
-      throw new HistoryError(line, `process ${process} ends "${event.f}", but began ${began}`);
-    }
-    done.push(operationOf(call, { event, at }));
+    if (type === 'invoke') this.#invoke(event, at);
+    else this.#complete(event, at);
   }
-  for (const call of open.values()) done.push(operationOf(call));
-  return done.sort((a, b) => a.callAt - b.callAt);
+
+  /** Adds an event of the nemesis, between those of the clients. */
+  annotate(text: string): void {
+    this.#annotations.push({ at: this.#lines.length - 0.5, text: truncate(text.trim(), 200) });
+  }
+
+  /** An operation that has ended with `info`, or not at all, is indeterminate. */
+  finish(): Recording {
+    const [lines, annotations] = [this.#lines, this.#annotations];
+    const operations = this.#uninvoked ? fromCompletionsOnly(this.#uninvoked) : this.#operations;
+    // A time between two events belongs to a part of an operation, such as a drain.
+    const eventAt = (time: number) => Math.max(0, Math.round(time));
+    if (lines.every((line, i) => line !== lines[i + 1])) {
+      const showTime = (time: number) => `line ${lines[eventAt(time)]}`;
+      return { operations, annotations, times: 'lines', showTime };
+    }
+    const showTime = (time: number) =>
+      `#${eventAt(time) + 1 + countWhile(annotations, ({ at }) => at < time)}`;
+    return { operations, annotations, times: 'events', showTime };
+  }
+
+  /** In a file without processes, a completion belongs to the invocation of the same function. */
+  #processOf({ process, f }: LogEvent): Process {
+    const id = process === undefined ? `:${f}` : normalProcess(process);
+    let known = this.#processes.get(id);
+    if (known === undefined) {
+      known = { client: `p${process === undefined ? 0 : id}`, pending: undefined, notBefore: 0 };
+      this.#processes.set(id, known);
+    }
+    return known;
+  }
+
+  #invoke(event: LogEvent, at: number): void {
+    const { line, f, key, value: asked } = event;
+    const process = this.#processOf(event);
+    const { client, pending } = process;
+    if (pending !== undefined) {
+      const since = `line ${pending.line}`;
+      throw new HistoryError(line, `process ${client} begins, but has been busy since ${since}`);
+    }
+    process.notBefore = this.#order.invoke(event);
+    process.pending = {
+      line,
+      client,
+      f,
+      key,
+      asked,
+      answered: undefined,
+      outcome: 'unknown',
+      callAt: at,
+      returnAt: Number.POSITIVE_INFINITY,
+    };
+    this.#operations.push(process.pending);
+  }
+
+  #complete(event: LogEvent, at: number): void {
+    const { line, type, f, key } = event;
+    const process = this.#processOf(event);
+    const { client, pending: operation } = process;
+    if (operation === undefined) {
+      // Without an invocation, this is a log message of the test.
+      if (type === 'info') return;
+      const what = `process ${client} ends (${type}) an operation that it never began`;
+      throw new HistoryError(line, what);
+    }
+    process.pending = undefined;
+    if (f !== operation.f) {
+      const began = `"${operation.f}" in line ${operation.line}`;
+      throw new HistoryError(line, `process ${client} ends "${f}", but began ${began}`);
+    }
+    if (key !== undefined && key !== operation.key) {
+      if (operation.key !== undefined && canonicalJson(key) !== canonicalJson(operation.key)) {
+        const began = `${quote(operation.key)} in line ${operation.line}`;
+        throw new HistoryError(line, `:key is ${quote(key)}, but the operation began on ${began}`);
+      }
+      operation.key = key;
+    }
+    if (type === 'info') return;
+    this.#order.complete(event, process.notBefore);
+    operation.outcome = type === 'ok' ? 'ok' : 'fail';
+    operation.answered = event.value;
+    operation.returnAt = at;
+    if (type === 'ok') this.#onCompleted?.(operation);
+  }
 }
 
-interface Invocation {
-  readonly event: LogEvent;
-  readonly client: string;
-  readonly callAt: number;
-}
-
-function operationOf(
-  { event, client, callAt }: Invocation,
-  end?: { readonly event: LogEvent; readonly at: number },
-): RawOperation {
-  const type = end?.event.type;
-  const outcome = type === 'ok' ? 'ok' : type === 'fail' ? 'fail' : 'unknown';
-  return {
-    line: event.line,
-    client,
-    f: event.f,
-    ...(event.key === undefined ? {} : { key: event.key }),
-    asked: event.value,
-    answered: outcome === 'unknown' ? undefined : end?.event.value,
-    outcome,
-    callAt,
-    returnAt: outcome === 'unknown' ? Number.POSITIVE_INFINITY : (end?.at ?? callAt),
-  };
+/** The process 7 is the process "7". */
+function normalProcess(process: unknown): unknown {
+  if (typeof process === 'number') return process;
+  const name = typeof process === 'string' ? process : canonicalJson(process);
+  return `${Number(name)}` === name ? Number(name) : name;
 }
 
 /**
@@ -125,12 +173,25 @@ function operationOf(
  */
 function fromCompletionsOnly(events: readonly LogEvent[]): RawOperation[] {
   const latest = new Map<string, number>();
-  return events.map((event, at) => {
-    const client = event.process ?? `unnamed ${at + 1}`;
+  return events.map((event, at): RawOperation => {
+    const { line, type, process, f, key, value } = event;
+    const client = process === undefined ? `unnamed ${at + 1}` : `p${normalProcess(process)}`;
     const callAt = latest.get(client) ?? -1;
+    if (callAt !== -1) requireProcessOrder(events[callAt]!, event);
     latest.set(client, at);
-    const operation = operationOf({ event, client, callAt }, { event, at });
-    const isNamed = event.process !== undefined;
-    return { ...operation, lacksInvocation: true, ...(isNamed ? {} : { lacksProcess: true }) };
+    const outcome = type === 'ok' || type === 'fail' ? type : 'unknown';
+    const operation = {
+      line,
+      client,
+      f,
+      key,
+      asked: value,
+      answered: outcome === 'unknown' ? undefined : value,
+      outcome,
+      callAt,
+      returnAt: outcome === 'unknown' ? Number.POSITIVE_INFINITY : at,
+      lacksInvocation: true,
+    } as const;
+    return process === undefined ? { ...operation, lacksProcess: true } : operation;
   });
 }

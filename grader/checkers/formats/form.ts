@@ -1,21 +1,48 @@
-/** Types that the EDN and JSON parsers share. */
+/** What the parsers of all formats share. They get their text in pieces, as it is read. */
 
-/** A syntax error, with its line. */
-export class ParseError extends Error {
-  override readonly name = 'FormError';
+/** A history that cannot be read. The message says what was found and what was expected. */
+export class HistoryError extends Error {
+  override readonly name = 'HistoryError';
   readonly line: number;
+  /** What to do, if there is better advice than to correct the line. */
+  readonly todo: string | undefined;
 
-  constructor(line: number, message: string) {
+  constructor(line: number, message: string, todo?: string) {
     super(message);
     this.line = line;
+    this.todo = todo;
   }
 }
 
-export interface Form {
-  readonly value: unknown;
-  /** The line where it begins, counted from 1. */
+/** Receives a top-level value, and the line where it begins, counted from 1. */
+export type OnForm = (value: unknown, line: number) => void;
+
+export interface Parser {
+  /** The line at which the next call of `parse` begins. */
   readonly line: number;
+  /**
+   * Parses as much of the text as is complete, and returns its length. The next call gets the rest
+   * again, followed by more. @throws {HistoryError}
+   */
+  parse(text: string, { isLast }: { readonly isLast: boolean }): number;
 }
 
 /** The nesting limit. It exceeds any real history, and keeps recursive code within the stack. */
 export const DEPTH_MAX = 500;
+
+export const NEWLINE = 10;
+export const RETURN = 13;
+export const SPACE = 32;
+export const QUOTE = 34;
+export const COMMA = 44;
+export const OPEN_VECTOR = 91;
+export const BACKSLASH = 92;
+export const CLOSE_VECTOR = 93;
+export const OPEN_MAP = 123;
+export const CLOSE_MAP = 125;
+
+/** A line ends with LF, CRLF or CR. */
+export function isLineBreak(text: string, at: number): boolean {
+  const char = text.charCodeAt(at);
+  return char === NEWLINE || (char === RETURN && text[at + 1] !== '\n');
+}

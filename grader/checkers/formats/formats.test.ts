@@ -1,12 +1,9 @@
 /** Every supported format yields the same operations. Bad input is rejected with line and cause. */
-import { gzipSync } from 'node:zlib';
-import iconv from 'iconv-lite';
 import { describe, expect, test } from 'vitest';
 import { canonicalJson } from '../value.ts';
-import { decodeHistory } from './decode.ts';
-import { readEdn } from './edn.ts';
-import { readJsonItems } from './json.ts';
-import { readHistory } from './read.ts';
+import { readEdnForm } from './edn.ts';
+import { JsonParser } from './json.ts';
+import { HistoryReader, readHistory } from './read.ts';
 
 const EDN = `{:process 0, :type :invoke, :f :write, :value 1}
 {:process 1, :type :invoke, :f :read, :value nil}
@@ -41,28 +38,58 @@ test.each([
       '2023-03-04 10:06:45,022{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ',
     )}`,
   ],
+  ['EDN after long comments', `${'; a comment\n'.repeat(2000)}[; more\n${EDN}]`],
+  [
+    'a log after a long setup',
+    `${'INFO starting\n'.repeat(2000)}${LOG.replaceAll(/^(?=.)/gm, 'INFO jepsen.util: ')}`,
+  ],
+  [
+    'an error of two lines',
+    LOG.replace(':ok\t:write\t1', ':ok\t:write\t1\tslow:\n  Hint: try again.'),
+  ],
+  [
+    'times in slight disorder',
+    EDN.split('\n', 4)
+      .map((line, i) => line.replace('}', `, :time ${[101, 100, 103, 102][i]}}`))
+      .join('\n'),
+  ],
   ['the nemesis among clients', `${LOG}:nemesis\t:info\t:start\tnil\n`],
   ['an error after a value', LOG.replace(':read\t1', ':read\t1\t"no [" :x')],
 ])('%s yields the same operations as EDN maps', (_, text) => {
   expect(read(text)).toEqual(read(EDN));
 });
 
+/** Values with everything that a piece of text can end in the middle of. */
+const TANGLED = `; a comment {
+#tag {:process 0 :type :invoke :f :write :value ["a \\"b\\" \\u00e9
+c" #{2 1} #_[gone] 1.5 -7 90071992547409930 sym]}
+${EDN.replaceAll(':process ', ':process 1')}`;
+
 test.each([
-  ['with a byte-order mark', Buffer.from(`\ufeff${EDN}`)],
-  ['in UTF-16', iconv.encode(EDN, 'utf-16le', { addBOM: true })],
-  ['in big-endian UTF-16', iconv.encode(EDN, 'utf-16be', { addBOM: true })],
-  ['in UTF-16 without a byte-order mark', iconv.encode(EDN, 'utf-16le', { addBOM: false })],
-  ['compressed with gzip', gzipSync(EDN)],
-  ['with CRLF line ends', Buffer.from(EDN.replaceAll('\n', '\r\n'))],
-  ['with CR line ends', Buffer.from(EDN.replaceAll('\n', '\r'))],
-])('a file %s is read', (_, bytes) => {
-  expect(readHistory(decodeHistory(bytes))).toEqual(readHistory(EDN));
+  ['EDN', (n: number) => TANGLED.replaceAll(':process ', `:process ${n + 1}`)],
+  ['JSON lines', () => EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('')],
+  ['JSON on many lines', () => `${JSON.stringify(EVENTS, null, 1)}\n`],
+  ['a log', () => LOG],
+])('%s is read alike in pieces of any size, with any line ends', (_, part) => {
+  const text = Array.from({ length: 40 }, (_, n) => part(n)).join('');
+  for (const lineEnd of ['\n', '\r\n', '\r']) {
+    const file = text.replaceAll('\n', lineEnd);
+    const whole = readHistory(file);
+    expect(whole.map(({ line }) => line)).toEqual(readHistory(text).map(({ line }) => line));
+    for (const size of [1, 7, 100]) {
+      const reader = new HistoryReader();
+      for (let at = 0; at < file.length; at += size) reader.push(file.slice(at, at + size));
+      expect(reader.end().operations).toEqual(whole);
+    }
+  }
 });
 
-test('binary files are rejected', () => {
-  expect(() => decodeHistory(Buffer.from('PK\u0003\u0004\0\0\0\u0001'))).toThrow('zip archive');
-  expect(() => decodeHistory(Buffer.from([0x1f, 0x8b, 1]))).toThrow('cannot be unpacked');
-  expect(() => decodeHistory(Buffer.from([1, 2, 3, 0, 9, 9, 9, 9]))).toThrow('not a text file');
+test('an operation past the limit is refused before the rest is read', () => {
+  const reader = new HistoryReader();
+  const piece = 'x'.repeat(17e6);
+  reader.push(`${EDN}{:value "`);
+  reader.push(piece);
+  expect(() => reader.push(piece)).toThrow('has more than 32000000 characters');
 });
 
 test('line numbers refer to the file', () => {
@@ -123,15 +150,17 @@ test('nanoseconds since 1970 keep their differences', () => {
 test('integers are exact at any size, in EDN and in JSON', () => {
   const text = '[9007199254740993 -9007199254740993 "9007199254740993" 0.5 12]';
   const json = text.replaceAll(' ', ',');
-  const [edn] = readEdn(text);
-  expect(canonicalJson(edn?.value)).toBe(json);
-  expect(canonicalJson(readJsonItems(`{"a":${json}}`)[0]?.value)).toBe(`{"a":${json}}`);
+  expect(canonicalJson(readEdnForm(text).value)).toBe(json);
+  const values: unknown[] = [];
+  new JsonParser((value) => values.push(value)).parse(`{"a":${json}}`, { isLast: true });
+  expect(canonicalJson(values)).toBe(`[{"a":${json}}]`);
 });
 
 test('maps and sets have no order, and keys may have any name', () => {
-  const [first, second] = readEdn('{:b #{1 2}, :__proto__ 3} {"__proto__" 3, :b #{2 1}}');
-  expect(canonicalJson(first?.value)).toBe('{"__proto__":3,"b":[1,2]}');
-  expect(canonicalJson(second?.value)).toBe(canonicalJson(first?.value));
+  const first = readEdnForm('{:b #{1 2}, :__proto__ 3} {"__proto__" 3, :b #{2 1}}');
+  const second = readEdnForm(first.rest);
+  expect(canonicalJson(first.value)).toBe('{"__proto__":3,"b":[1,2]}');
+  expect(canonicalJson(second.value)).toBe(canonicalJson(first.value));
 });
 
 test.each([

@@ -1,71 +1,119 @@
 /** A JSON parser that reports the line of each item and keeps integers of any size exact. */
-import { DEPTH_MAX, type Form, ParseError } from './form.ts';
-
-const [NEWLINE, RETURN, QUOTE, BACKSLASH, COMMA] = [10, 13, 34, 92, 44];
-const [OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = [91, 93, 123, 125];
+import { truncate } from '../value.ts';
+import {
+  BACKSLASH,
+  CLOSE_MAP,
+  CLOSE_VECTOR,
+  COMMA,
+  DEPTH_MAX,
+  HistoryError,
+  isLineBreak,
+  type OnForm,
+  OPEN_MAP,
+  OPEN_VECTOR,
+  type Parser,
+  QUOTE,
+  SPACE,
+} from './form.ts';
 
 /**
  * Parses a sequence of top-level values, each on one or more lines. Top-level arrays are flattened
  * into their elements.
- *
- * @throws {ParseError}
  */
-export function readJsonItems(text: string): Form[] {
-  const items: Form[] = [];
-  let line = 1;
-  let [start, startLine] = [-1, 1];
-  let listLine = 0;
-  let depth = 0;
-  const finish = (end: number) => {
-    if (start !== -1)
-      items.push({ line: startLine, value: parse(text.slice(start, end), startLine) });
-    start = -1;
-  };
-  for (let at = 0; at < text.length; at++) {
-    const char = text.charCodeAt(at);
-    const isBreak = char === NEWLINE || (char === RETURN && text.charCodeAt(at + 1) !== NEWLINE);
-    if (depth === 0 && (char <= 32 || char === COMMA || char === CLOSE_LIST)) {
-      finish(at);
-      if (char === CLOSE_LIST) {
-        if (listLine === 0) throw new ParseError(line, '"]" closes nothing');
-        listLine = 0;
-      }
-    } else if (depth === 0 && start === -1 && char === OPEN_LIST && listLine === 0) {
-      listLine = line;
-      continue;
-    } else if (start === -1 && depth === 0) [start, startLine] = [at, line];
-    if (isBreak) line++;
-    if (char === QUOTE) {
-      at = endOfString(text, at);
-      if (at === -1) throw new ParseError(line, `${truncate(text.slice(start))} is not JSON`);
-    } else if (start !== -1 && (char === OPEN_LIST || char === OPEN_MAP)) {
-      if (++depth > DEPTH_MAX) throw new ParseError(line, `a value is nested ${depth} deep`);
-    } else if (depth > 0 && (char === CLOSE_LIST || char === CLOSE_MAP)) {
-      if (--depth === 0) finish(at + 1);
-    }
+export class JsonParser implements Parser {
+  readonly #onForm: OnForm;
+  /** Where the top-level array begins that is being read. */
+  #listLine: number | undefined;
+  /** So far each line was one object, which spares the search for its end. */
+  #hasObjectPerLine = true;
+  line = 1;
+
+  constructor(onForm: OnForm) {
+    this.#onForm = onForm;
   }
-  if (depth > 0) throw new ParseError(startLine, `${truncate(text.slice(start))} is not JSON`);
-  finish(text.length);
-  if (listLine > 0)
-    throw new ParseError(listLine, 'the list is not closed by "]": is the file whole?');
-  return items;
+
+  parse(text: string, { isLast }: { readonly isLast: boolean }): number {
+    for (let at = 0; at < text.length; ) {
+      const char = text.charCodeAt(at);
+      if (char <= SPACE || char === COMMA) {
+        if (isLineBreak(text, at)) this.line++;
+      } else if (char === CLOSE_VECTOR) {
+        if (this.#listLine === undefined) throw new HistoryError(this.line, '"]" closes nothing');
+        this.#listLine = undefined;
+      } else if (char === OPEN_VECTOR && this.#listLine === undefined) this.#listLine = this.line;
+      else {
+        const end = this.#wholeLine(text, at) ?? this.#item(text, at, isLast);
+        if (end === undefined) return at;
+        at = end;
+        continue;
+      }
+      at++;
+    }
+    if (isLast && this.#listLine !== undefined)
+      throw new HistoryError(this.#listLine, 'the list is not closed by "]": is the file whole?');
+    return text.length;
+  }
+
+  /** Reads the rest of the line if it is one object, and returns its end. */
+  #wholeLine(text: string, start: number): number | undefined {
+    if (!this.#hasObjectPerLine) return undefined;
+    // A line that is this short cannot be nested too deeply.
+    const line = text.slice(start, start + 2 * DEPTH_MAX);
+    const length = line.lastIndexOf('}', line.indexOf('\n')) + 1;
+    if (length === 0) return undefined;
+    const value =
+      line.lastIndexOf('\r', length - 1) === -1 ? parseJson(line.slice(0, length)) : undefined;
+    this.#hasObjectPerLine = value !== undefined;
+    if (value === undefined) return undefined;
+    this.#onForm(value, this.line);
+    return start + length;
+  }
+
+  /** Reads one value, and returns its end; undefined if the text ends before it does. */
+  #item(text: string, start: number, isLast: boolean): number | undefined {
+    let [line, depth, end] = [this.line, 0, start];
+    for (; end < text.length; end++) {
+      const char = text.charCodeAt(end);
+      if (depth === 0 && (char <= SPACE || char === COMMA || char === CLOSE_VECTOR)) break;
+      if (char === QUOTE) end = endOfString(text, end);
+      else if (char === OPEN_VECTOR || char === OPEN_MAP) {
+        if (++depth > DEPTH_MAX) throw new HistoryError(line, `a value is nested ${depth} deep`);
+      } else if (depth > 0 && (char === CLOSE_VECTOR || char === CLOSE_MAP)) {
+        if (--depth === 0) return this.#emit(text, start, end + 1, line);
+      } else if (isLineBreak(text, end)) line++;
+    }
+    return end >= text.length && !isLast ? undefined : this.#emit(text, start, end, line);
+  }
+
+  #emit(text: string, start: number, end: number, lastLine: number): number {
+    const source = text.slice(start, end);
+    const value = parseJson(source);
+    if (value === undefined) throw new HistoryError(this.line, `${truncate(source)} is not JSON`);
+    this.#onForm(value, this.line);
+    this.line = lastLine;
+    return end;
+  }
 }
 
-/** The index of the closing quote, or -1. */
+/** The index of the closing quote, or the length of the text. */
 function endOfString(text: string, open: number): number {
   for (let at = text.indexOf('"', open + 1); at !== -1; at = text.indexOf('"', at + 1)) {
     let slashes = 0;
     while (text.charCodeAt(at - 1 - slashes) === BACKSLASH) slashes++;
     if (slashes % 2 === 0) return at;
   }
-  return -1;
+  return text.length;
 }
 
-function parse(part: string, line: number): unknown {
+/** Matches every integer from 2^53 on, and few others. */
+const MAY_BE_INEXACT = /[1-9]\d{16}|9\d{15}/;
+
+/** Returns undefined if the text is not JSON. */
+function parseJson(source: string): unknown {
   try {
-    return /\d{16}/.test(part) ? parseExactly(part) : JSON.parse(part);
+    return MAY_BE_INEXACT.test(source) ? parseExactly(source) : JSON.parse(source);
   } catch {
-    throw new ParseError(line, `${truncate(part)} is not JSON`);
+    return undefined;
   }
 }
 
@@ -73,8 +121,8 @@ const BIGINT_MARKER = '\u0000integer ';
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/g;
 
 /** Integers that a double cannot hold become BigInt. */
-function parseExactly(part: string): unknown {
-  const marked = part.replace(TOKEN, (token) =>
+function parseExactly(source: string): unknown {
+  const marked = source.replace(TOKEN, (token) =>
     /^-?[1-9]\d*$/.test(token) && !Number.isSafeInteger(Number(token))
       ? JSON.stringify(BIGINT_MARKER + token)
       : token,
@@ -85,5 +133,3 @@ function parseExactly(part: string): unknown {
       : value,
   );
 }
-
-const truncate = (text: string) => (text.length > 60 ? `${text.slice(0, 59)}…` : text);

@@ -4,43 +4,81 @@
  * Jepsen, so only the end of a line is matched.
  */
 import { readEdnForm } from './edn.ts';
-import { HistoryError, type LogEvent } from './events.ts';
-import { ParseError } from './form.ts';
+import type { EventPairer } from './events.ts';
+import { HistoryError, type Parser } from './form.ts';
 
 /** Matches `4  :ok  :cas  [1 2]  :an-error` after any logger prefix. */
 const EVENT = /(?:^|[\s:])(\d+|:[a-z][\w-]*)\s+:(invoke|ok|fail|info)\s+:?([^\s:]+)(?:\s+(.*))?$/;
 /** Matches lines that look like events, so that a damaged event is an error and not skipped. */
 const RESEMBLES_EVENT = /:(invoke|ok|fail|info)\s+:|\bjepsen\.util\b[\s:-]*\d+\b/;
+/** Matches what is left of the start of an event in `history.txt`. */
+const RESEMBLES_BARE_EVENT = /^\d+\s+:|^\d+\t|:(invoke|ok|fail|info)\b/;
 
-export const isLog = (text: string) =>
-  text.split(/\r\n|\r|\n/, 1000).some((line) => EVENT.test(line));
+const notAnEvent = (line: number, text: string) =>
+  new HistoryError(line, `"${text.slice(0, 60)}" is not understood as an event`);
 
-/** If lines have logger prefixes, those that are not events are skipped. @throws {HistoryError} */
-export function readLog(text: string): LogEvent[] {
-  const lines = text.split(/\r\n|\r|\n/);
-  const hasLoggers =
-    EVENT.exec(lines.find((line) => EVENT.test(line.trim()))?.trim() ?? '')?.index !== 0;
-  return lines.flatMap((rawLine, i): LogEvent[] => {
-    const line = i + 1;
-    const [, process = '', type = '', f = '', value = ''] = EVENT.exec(rawLine.trim()) ?? [];
-    if (type === '' || RESEMBLES_EVENT.test(value)) {
-      if (rawLine.trim() === '' || (hasLoggers && !RESEMBLES_EVENT.test(rawLine))) return [];
-      throw new HistoryError(
-        line,
-        `"${rawLine.trim().slice(0, 60)}" is not understood as an event`,
-      );
+export class LogParser implements Parser {
+  readonly #events: EventPairer;
+  /** Whether events have a logger's prefix, so that other lines are messages. */
+  #hasLoggers: boolean | undefined;
+  /** The lines before the first event: the first that is not blank, and the first like an event. */
+  #firstOther: HistoryError | undefined;
+  #firstDamaged: HistoryError | undefined;
+  /** Jepsen prints an error as it is, so it may go on for several lines. */
+  #isInError = false;
+  line = 1;
+
+  constructor(events: EventPairer) {
+    this.#events = events;
+  }
+
+  get hasEvents(): boolean {
+    return this.#hasLoggers !== undefined;
+  }
+
+  parse(text: string, { isLast }: { readonly isLast: boolean }): number {
+    const lines = text.split(/\r\n|\r|\n/);
+    const rest = isLast ? '' : (lines.pop() ?? '');
+    for (const line of lines) {
+      this.#read(line.trim());
+      this.line++;
     }
-    // Skip processes that are not clients, such as the nemesis.
-    if (process.startsWith(':')) return [];
-    return [{ line, type, process: `p${process}`, f, value: parseValue(value, line) }];
-  });
-}
+    return text.length - rest.length;
+  }
 
-function parseValue(text: string, line: number): unknown {
-  try {
-    return text === '' ? null : readEdnForm(text);
-  } catch (error) {
-    if (error instanceof ParseError) throw new HistoryError(line, error.message);
-    throw error;
+  #read(text: string): void {
+    if (text === '') return;
+    const { line } = this;
+    const match = EVENT.exec(text);
+    const [, process = '', type = '', f = '', source = ''] = match ?? [];
+    if (match === null || RESEMBLES_EVENT.test(source)) {
+      this.#skip(text);
+      return;
+    }
+    if (this.#hasLoggers === undefined) {
+      this.#hasLoggers = match.index !== 0;
+      const problem = this.#hasLoggers ? this.#firstDamaged : this.#firstOther;
+      if (problem !== undefined) throw problem;
+    }
+    // A process with a name, such as the nemesis, is no client.
+    if (process.startsWith(':')) {
+      this.#events.annotate(`${f} ${source === 'nil' ? '' : source}`);
+      this.#isInError = true;
+      return;
+    }
+    const { value, rest } = source === '' ? { value: null, rest: '' } : readEdnForm(source, line);
+    this.#isInError = rest !== '' && type !== 'invoke';
+    this.#events.add({ line, type, process: Number(process), f, value });
+  }
+
+  #skip(text: string): void {
+    const isDamaged = RESEMBLES_EVENT.test(text);
+    if (this.#hasLoggers === undefined) {
+      this.#firstOther ??= notAnEvent(this.line, text);
+      if (isDamaged) this.#firstDamaged ??= notAnEvent(this.line, text);
+      return;
+    }
+    const isMessage = this.#hasLoggers || (this.#isInError && !RESEMBLES_BARE_EVENT.test(text));
+    if (isDamaged || !isMessage) throw notAnEvent(this.line, text);
   }
 }

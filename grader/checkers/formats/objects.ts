@@ -1,53 +1,34 @@
 /**
- * Converts recorded operations into operations of a model: it defines what `:f :cas :value [1 2]`
- * and `:fail` mean. In most logs a failed operation did not happen. In Jepsen's etcd logs, a failed
- * compare-and-set is an observation that the register held another value.
+ * Converts recorded operations on registers, stores and locks: it defines what `:f :cas :value [1
+ * 2]` and `:fail` mean. In most logs a failed operation did not happen. In Jepsen's etcd logs, a
+ * failed compare-and-set is an observation that the register held another value.
  */
-import type { Operation } from '../history.ts';
 import {
   casRegister,
   type KvInput,
   type KvOutput,
   kv,
   type LockInput,
-  type Model,
-  type MultiRegisterInput,
-  multiRegister,
   mutex,
   type RegisterInput,
+  type RegisterOutput,
 } from '../models.ts';
-import { canonicalJson, ValueInterner } from '../value.ts';
-import { HistoryError, type RawOperation } from './events.ts';
-import { KeyNames } from './keys.ts';
+import { canonicalJson, quote, ValueInterner } from '../value.ts';
+import { HistoryError } from './form.ts';
+import {
+  isAcknowledged,
+  type Keyed,
+  type ModelReader,
+  operationOf,
+  perKey,
+  requireAcknowledged,
+  required,
+  throwUnknownOperation,
+} from './reader.ts';
+import type { RawOperation } from './recording.ts';
 
-/** A model, with the conversion of recorded operations into its inputs and outputs. */
-export interface ModelReader<State, Input, Output> {
-  readonly model: Model<State, Input, Output>;
-  /** Returns undefined for an operation that constrains nothing. @throws {HistoryError} */
-  read(raw: ObjectOperation): Operation<Input, Output> | undefined;
-}
-
-/** A recorded operation with the name of its object, which is '' if there is only one. */
-export type ObjectOperation = RawOperation & { readonly key: string };
-
-/** The input of an operation on one of many objects. */
-export type Keyed<Input> = Input & { readonly key: string };
-
-/** Lifts a model of one object to independent objects, one for each key. */
-export function perKey<State, Input, Output>(
-  model: Model<State, Input, Output>,
-): Model<State, Keyed<Input>, Output> {
-  return { ...model, key: ({ key }) => key };
-}
-
-export function throwUnknownOperation(raw: RawOperation, known: readonly string[]): never {
-  throw new HistoryError(raw.line, `the operation is "${raw.f}"; expected ${known.join(', ')}`);
-}
-
-export function commonFields(raw: RawOperation) {
-  const { client, outcome, callAt, returnAt, line } = raw;
-  return { client, outcome, callAt, returnAt, line };
-}
+const NOTHING = {};
+const [DONE, REFUSED] = [{ done: true }, { done: false }];
 
 function pairOf(raw: RawOperation): [unknown, unknown] {
   if (Array.isArray(raw.asked) && raw.asked.length === 2) return [raw.asked[0], raw.asked[1]];
@@ -55,119 +36,126 @@ function pairOf(raw: RawOperation): [unknown, unknown] {
   throw new HistoryError(raw.line, `the value of a cas is ${formatted}; expected [from, to]`);
 }
 
-/** The value that was written or read. A missing value is an error, not nil. */
-export function required(raw: RawOperation, field: 'asked' | 'answered'): unknown {
-  const value = raw[field];
-  if (value !== undefined) return value;
-  throw new HistoryError(raw.line, `the ${raw.f} has no "${field}"; expected a value, or null`);
+function casResultOf(raw: RawOperation): { readonly done: boolean } {
+  if (isAcknowledged(raw)) return DONE;
+  if (raw.answered === false) return REFUSED;
+  const what = `the cas was answered with ${quote(raw.answered)}; expected true or false`;
+  throw new HistoryError(raw.line, what);
 }
 
-type RegisterOutput = { readonly value: unknown } | { readonly done: boolean };
+/** Whether a delete says that there was nothing to delete, as `Map.delete` and Redis do. */
+function foundNothing(raw: RawOperation): boolean {
+  if (raw.outcome === 'ok' && (raw.answered === false || raw.answered === 0)) return true;
+  if (raw.answered !== 1) requireAcknowledged(raw);
+  return false;
+}
 
-/** Reads `read`, `write` and `cas` on registers. */
+/** Reads `read`, `write`, `cas` and `delete` on registers. `get` and `put` mean the first two. */
 export function registerReader({
   initial,
   isFailedCasObserved,
 }: {
   readonly initial: unknown;
   readonly isFailedCasObserved: boolean;
-}): ModelReader<unknown, Keyed<RegisterInput<unknown>>, RegisterOutput> {
+}): ModelReader<unknown, Keyed<RegisterInput<unknown>>, RegisterOutput<unknown>> {
   const values = new ValueInterner();
   return {
     model: perKey(casRegister<unknown>(values.of(initial))),
-    read(raw) {
-      const base = commonFields(raw);
-      const { key } = raw;
-      if (raw.f === 'read') {
-        if (raw.outcome !== 'ok') return undefined;
+    read(raw, key) {
+      const { f, outcome } = raw;
+      if (f === 'read' || f === 'get') {
+        if (outcome !== 'ok') return undefined;
         const value = values.of(required(raw, 'answered'));
-        return { ...base, input: { kind: 'read', key }, output: { value } };
+        return operationOf(raw, { kind: 'read', key }, { value });
       }
-      if (raw.f === 'write') {
+      if (f === 'write' || f === 'put') {
         const value = values.of(required(raw, 'asked'));
-        return { ...base, input: { kind: 'write', key, value }, output: { done: true } };
+        requireAcknowledged(raw);
+        return operationOf(raw, { kind: 'write', key, value }, DONE);
       }
-      if (raw.f !== 'cas') return throwUnknownOperation(raw, ['read', 'write', 'cas']);
+      if (f === 'delete') {
+        return foundNothing(raw)
+          ? operationOf(raw, { kind: 'read', key }, { value: null })
+          : operationOf(raw, { kind: 'write', key, value: null }, DONE);
+      }
+      if (f !== 'cas') return throwUnknownOperation(raw, ['read', 'write', 'cas']);
       const [from, to] = pairOf(raw).map((value) => values.of(value));
       const input = { kind: 'cas', key, from, to } as const;
-      if (raw.outcome === 'fail' && isFailedCasObserved) {
-        return { ...base, outcome: 'ok', input, output: { done: false } };
-      }
-      return { ...base, input, output: { done: true } };
+      return outcome === 'fail' && isFailedCasObserved
+        ? operationOf({ ...raw, outcome: 'ok' }, input, REFUSED)
+        : operationOf(raw, input, casResultOf(raw));
     },
   };
 }
 
-/** A value of the `kv` model, in which a key that was never written holds ''. */
+/** A value of the `kv` model, in which a missing key holds ''. */
 const asString = (value: unknown): string =>
   typeof value === 'string' ? value : value === null ? '' : canonicalJson(value);
 
-/** Reads `get`, `put`, `append` and `cas`. Maelstrom's `read` and `write` mean get and put. */
+/**
+ * Reads `get`, `put`, `append`, `cas` and `delete`. Maelstrom's `read` and `write` mean get and put.
+ */
 export function kvReaderFor(initial: unknown): ModelReader<string, KvInput, KvOutput> {
   return {
     model: { ...kv, initial: asString(initial) },
-    read(raw) {
-      const base = commonFields(raw);
-      const { key, f } = raw;
+    read(raw, key) {
+      const { f } = raw;
       if (f === 'get' || f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
         const value = asString(required(raw, 'answered'));
-        return { ...base, input: { kind: 'get', key }, output: { value } };
+        return operationOf(raw, { kind: 'get', key }, { value });
       }
       if (f === 'put' || f === 'write' || f === 'append') {
         const value = asString(required(raw, 'asked'));
-        return { ...base, input: { kind: f === 'append' ? f : 'put', key, value }, output: {} };
+        requireAcknowledged(raw);
+        return operationOf(raw, { kind: f === 'append' ? f : 'put', key, value }, NOTHING);
       }
-      if (f !== 'cas') return throwUnknownOperation(raw, ['get', 'put', 'append', 'cas']);
-      const [from, to] = pairOf(raw).map(asString) as [string, string];
-      return { ...base, input: { kind: 'cas', key, from, to }, output: { done: true } };
+      if (f === 'delete') {
+        return foundNothing(raw)
+          ? operationOf(raw, { kind: 'get', key }, { value: '' })
+          : operationOf(raw, { kind: 'put', key, value: '' }, NOTHING);
+      }
+      if (f !== 'cas') return throwUnknownOperation(raw, ['get', 'put', 'append', 'cas', 'delete']);
+      const [from, to] = pairOf(raw);
+      const input = { kind: 'cas', key, from: asString(from), to: asString(to) } as const;
+      return operationOf(raw, input, casResultOf(raw));
     },
   };
 }
 
 export const kvReader = kvReaderFor(null);
 
-/** Reads `acquire` and `release` on locks without owners. */
-export const mutexReader: ModelReader<string | null, Keyed<LockInput>, unknown> = {
-  model: perKey(mutex),
-  read(raw) {
-    const { f, key } = raw;
-    if (f !== 'acquire' && f !== 'release')
-      return throwUnknownOperation(raw, ['acquire', 'release']);
-    return { ...commonFields(raw), input: { kind: f, key, owner: 'somebody' } };
-  },
-};
-
-/** Reads transactions such as `[[:read :x 1] [:write :y 2]]`. The registers start at `initial`. */
-export function multiRegisterReader(
-  initial: Readonly<Record<string, unknown>>,
-): ModelReader<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly unknown[]> {
-  return {
-    model: multiRegister(initial),
-    read(raw) {
-      const parts = (raw.outcome === 'ok' ? raw.answered : raw.asked) as [
-        string,
-        string,
-        unknown,
-      ][];
-      return {
-        ...commonFields(raw),
-        input: parts.map(([kind, key, value]) =>
-          kind === 'read' ? { kind, key } : { kind: 'write', key, value },
-        ),
-        output: parts.map(([kind, , value]) => (kind === 'read' ? value : null)),
-      };
-    },
-  };
-}
-
-/** Converts a recorded history into operations of the reader's model. @throws {HistoryError} */
-export function readOperations<State, Input, Output>(
-  reader: ModelReader<State, Input, Output>,
-  raw: readonly RawOperation[],
-): Operation<Input, Output>[] {
-  const names = new KeyNames();
-  return raw.flatMap(
-    (operation) => reader.read({ ...operation, key: names.of(operation.key) }) ?? [],
+/**
+ * Whether a history tells the empty string from a missing key, which the `kv` model does not: it
+ * writes the one, and reads the other. @throws {HistoryError} if it also appends
+ */
+export function tellsEmptyFromMissing(raw: readonly RawOperation[]): boolean {
+  const isRead = ({ f }: RawOperation) => f === 'get' || f === 'read';
+  const empty = raw.find(
+    (one) =>
+      !isRead(one) && one.f !== 'delete' && (one.f === 'cas' ? pairOf(one)[1] : one.asked) === '',
+  );
+  const missing =
+    empty && raw.find((one) => isRead(one) && one.outcome === 'ok' && one.answered === null);
+  if (empty === undefined || missing === undefined) return false;
+  if (!raw.some(({ f }) => f === 'append')) return true;
+  throw new HistoryError(
+    empty.line,
+    'the empty string is written, and with appends it cannot be told from a missing key, which is read as null',
+    'write values that are not empty',
   );
 }
+
+/** Reads `acquire` and `release` on locks without owners. An answer of false is a refusal. */
+export const mutexReader: ModelReader<string | null, Keyed<LockInput>, unknown> = {
+  model: perKey(mutex),
+  read(raw, key) {
+    const { f, outcome, answered } = raw;
+    if (f !== 'acquire' && f !== 'release')
+      return throwUnknownOperation(raw, ['acquire', 'release']);
+    const isRefused = outcome === 'ok' && answered === false;
+    if (!isRefused) requireAcknowledged(raw);
+    const input = { kind: f, key, owner: 'somebody' } as const;
+    return operationOf(isRefused ? { ...raw, outcome: 'fail' } : raw, input);
+  },
+};

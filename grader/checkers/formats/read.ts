@@ -1,132 +1,114 @@
 /**
  * Reads a recorded history in any supported format: Jepsen's EDN or JSON (a vector, or a sequence
- * of maps), Jepsen's logs, or Faultlab's JSON lines. The format is detected from the start of the
- * text. A file that is only partly understood is rejected, because a verdict on half a history
+ * of maps), Jepsen's logs, or Faultlab's JSON lines. The text comes in pieces and is never held as
+ * a whole. A file that is only partly understood is rejected, because a verdict on half a history
  * would be wrong.
  */
-import { canonicalJson } from '../value.ts';
-import { readEdnItems } from './edn.ts';
-import { HistoryError, type LogEvent, pairEvents, type RawOperation } from './events.ts';
-import { ParseError } from './form.ts';
-import { readJsonItems } from './json.ts';
+import { EdnParser } from './edn.ts';
+import { EventPairer } from './events.ts';
+import { HistoryError, type Parser } from './form.ts';
+import { JsonParser } from './json.ts';
+import { isJsonLine, JsonLines } from './json-lines.ts';
 import { separateKeys } from './keys.ts';
-import { isLog, readLog } from './log.ts';
+import { LogParser } from './log.ts';
+import type { RawOperation, Recording } from './recording.ts';
 
-/** @throws {HistoryError} with the line, what is there, and what was expected */
+/** The longest operation, and the longest text before the first. */
+const OPERATION_CHARS_MAX = 32_000_000;
+/** This much of the first form tells the format. */
+const SAMPLE_CHARS = 2000;
+
+/** Reads a whole text. @throws {HistoryError} with the line, what is there, and what was expected */
 export function readHistory(text: string): RawOperation[] {
-  return [...separateKeys(readOperations(text))];
+  const reader = new HistoryReader();
+  reader.push(text);
+  return reader.end().operations;
 }
 
-function readOperations(text: string): readonly RawOperation[] {
-  const start = text
-    .slice(0, 10_000)
-    .replace(/^(?:[\s,]+|;.*)+/, '')
-    .slice(0, 200);
-  if (start === '') throw new HistoryError(1, 'the file is empty; expected one operation per line');
-  const isEmptyList = /^[[(][\s,]*[\])]/.test(start);
-  if (/^\[?\s*\{\s*"[^"]*"\s*:/.test(start)) return readJson(text);
-  if (isEmptyList || /^[[(]?\s*(#[\w./-]+\s*)?\{/.test(start))
-    return pairEvents(readJepsenEdn(text));
-  if (isLog(text)) return pairEvents(readLog(text));
-  const line = (start.split('\n')[0] ?? '').slice(0, 60);
-  throw new HistoryError(
-    1,
-    `"${line}" is not the beginning of a known format; expected JSON lines, Jepsen's EDN or JSON, or its log`,
-  );
-}
+export class HistoryReader {
+  readonly #events: EventPairer;
+  #sink: EventPairer | JsonLines | undefined;
+  #parser: Parser | undefined;
+  /** The start of the text, after its comments. */
+  #sample = '';
+  #pending = '';
+  /** A form that was incomplete is tried again at twice its length, which keeps the time linear. */
+  #retryAtChars = 0;
+  #charsRead = 0;
 
-function readJepsenEdn(text: string): LogEvent[] {
-  return itemsOf(readEdnItems, text).flatMap(({ value, line }) => eventOf(value, line));
-}
+  /** @param onCompleted gets each operation of a log that has ended with `ok` */
+  constructor(onCompleted?: (operation: RawOperation) => void) {
+    this.#events = new EventPairer(onCompleted);
+  }
 
-/** Runs a parser, and converts its ParseError into a HistoryError. */
-function itemsOf<Item>(read: (text: string) => Item[], text: string): Item[] {
-  try {
-    return read(text);
-  } catch (error) {
-    if (error instanceof ParseError) throw new HistoryError(error.line, error.message);
-    throw error;
+  /** Whether this is one of Jepsen's etcd logs of 2014, where a failed cas saw another value. */
+  get isEtcdLog(): boolean {
+    return /^INFO\s+jepsen\.util - /m.test(this.#sample);
+  }
+
+  /** @throws {HistoryError} */
+  push(text: string): void {
+    this.#pending += text;
+    this.#charsRead += text.length;
+    // A final CR may be half of a CRLF.
+    if (this.#pending.length < this.#retryAtChars || text.endsWith('\r')) return;
+    this.#parse({ isLast: false });
+    this.#retryAtChars = Math.min(2 * this.#pending.length, OPERATION_CHARS_MAX);
+    if (this.#charsRead > OPERATION_CHARS_MAX) this.#requireKnownFormat();
+    if (this.#pending.length > OPERATION_CHARS_MAX) {
+      const what = `the operation that begins here has more than ${OPERATION_CHARS_MAX} characters`;
+      throw new HistoryError(this.#parser?.line ?? 1, what, 'look for a missing quote or bracket');
+    }
+  }
+
+  /** @throws {HistoryError} */
+  end(): Recording {
+    this.#parse({ isLast: true });
+    this.#requireKnownFormat();
+    const recording = (this.#sink ?? this.#events).finish();
+    separateKeys(recording.operations);
+    return recording;
+  }
+
+  #parse(options: { readonly isLast: boolean }): void {
+    this.#parser ??= this.#detectFormat(options);
+    this.#pending = this.#pending.slice(this.#parser?.parse(this.#pending, options) ?? 0);
+  }
+
+  #detectFormat({ isLast }: { readonly isLast: boolean }): Parser | undefined {
+    const start = afterComments(this.#pending);
+    const bracket = /^[[(]?/.exec(start)?.[0] ?? '';
+    const first = afterComments(start.slice(bracket.length));
+    if (first.length < SAMPLE_CHARS && !isLast) return undefined;
+    if (start === '')
+      throw new HistoryError(1, 'the file is empty; expected one operation per line');
+    this.#sample = start.slice(0, SAMPLE_CHARS);
+    if (bracket !== '(' && /^\{\s*"[^"]*"\s*:/.test(first)) {
+      return new JsonParser((map, line) => {
+        this.#sink ??= isJsonLine(map) ? new JsonLines() : this.#events;
+        this.#sink.addMap(map, line);
+      });
+    }
+    const isEdn = /^(#_|(#[\w./-]+\s*)?\{)/.test(first) || (bracket !== '' && /^[\])]/.test(first));
+    return isEdn
+      ? new EdnParser((map, line) => this.#events.addMap(map, line))
+      : new LogParser(this.#events);
+  }
+
+  /** A log may begin with anything, so only the lack of events shows that a text is none. */
+  #requireKnownFormat(): void {
+    if (!(this.#parser instanceof LogParser) || this.#parser.hasEvents) return;
+    const [line = ''] = this.#sample.slice(0, 60).split(/[\r\n]/);
+    throw new HistoryError(
+      1,
+      `"${line}" is not the beginning of a known format; expected JSON lines, Jepsen's EDN or JSON, or its log`,
+    );
   }
 }
 
-/** Converts a map into an event. Maps of the nemesis yield none. */
-function eventOf(map: unknown, line: number): LogEvent[] {
-  if (typeof map !== 'object' || map === null || Array.isArray(map)) {
-    throw new HistoryError(line, `${formatValue(map)} is not a map with :type, :f and :value`);
-  }
-  const { type, process, f = 'txn', value = null, key } = map as Record<string, unknown>;
-  if (process === 'nemesis' || process === ':nemesis') return [];
-  if (typeof type !== 'string') throw new HistoryError(line, `${formatValue(map)} has no :type`);
-  return [
-    {
-      line,
-      type,
-      ...(process === undefined || process === null ? {} : { process: `p${process}` }),
-      f: String(f),
-      value,
-      ...(key === undefined ? {} : { key }),
-    },
-  ];
-}
-
-function readJson(text: string): readonly RawOperation[] {
-  const items = itemsOf(readJsonItems, text);
-  const first = items[0]?.value;
-  if (typeof first === 'object' && first !== null && 'callAt' in first) {
-    const epoch = typeof first.callAt === 'bigint' ? first.callAt : undefined;
-    return items.map(({ value, line }) => nativeOperationOf(value, { line, epoch }));
-  }
-  return pairEvents(items.flatMap(({ value, line }) => eventOf(value, line)));
-}
-
-/**
- * Converts one of Faultlab's JSON lines: `client`, `f`, `key` (optional), `asked`, `answered`,
- * `outcome` (`ok`, `fail` or `unknown`), `callAt`, and `returnAt` (null if unknown). Times that a
- * double cannot hold, such as nanoseconds since 1970, become relative to `epoch`, the first one.
- */
-function nativeOperationOf(
-  map: unknown,
-  { line, epoch }: { readonly line: number; readonly epoch: bigint | undefined },
-): RawOperation {
-  const fields = (map ?? {}) as Record<string, unknown>;
-  const { client, f, key, asked, answered, outcome } = fields;
-  const time = (value: unknown) =>
-    epoch !== undefined && (typeof value === 'bigint' || Number.isSafeInteger(value))
-      ? Number(BigInt(value as bigint | number) - epoch)
-      : value;
-  const [callAt, returnAt] = [time(fields.callAt), time(fields.returnAt)];
-  const expectField = (isValid: boolean, name: string, value: unknown, expected: string) => {
-    if (isValid) return;
-    throw new HistoryError(line, `"${name}" is ${formatValue(value)}; expected ${expected}`);
-  };
-  expectField(typeof client === 'string', 'client', client, 'a string');
-  expectField(typeof f === 'string', 'f', f, 'what was done, such as "get"');
-  const outcomes = ['ok', 'fail', 'unknown'];
-  expectField(outcomes.includes(outcome as string), 'outcome', outcome, outcomes.join(', '));
-  expectField(typeof callAt === 'number', 'callAt', callAt, 'a number');
-  const isIndeterminate = outcome === 'unknown';
-  expectField(isIndeterminate || typeof returnAt === 'number', 'returnAt', returnAt, 'a number');
-  expectField(
-    isIndeterminate || (returnAt as number) >= (callAt as number),
-    'returnAt',
-    returnAt,
-    `a number of at least callAt, ${callAt}`,
-  );
-  return {
-    line,
-    client: client as string,
-    f: f as string,
-    ...(key === undefined ? {} : { key }),
-    asked,
-    answered,
-    outcome: outcome as RawOperation['outcome'],
-    callAt: callAt as number,
-    returnAt: isIndeterminate ? Number.POSITIVE_INFINITY : (returnAt as number),
-    hasTimestamps: true,
-  };
-}
-
-function formatValue(value: unknown): string {
-  const text = typeof value === 'string' ? value : canonicalJson(value);
-  return text.length > 60 ? `${text.slice(0, 59)}…` : text;
+function afterComments(text: string): string {
+  const blank = /[\s,]+|;.*/y;
+  let start = 0;
+  while (blank.test(text)) start = blank.lastIndex;
+  return text.slice(start);
 }

@@ -4,7 +4,9 @@
  */
 import type { MicroOperation, Transaction, TransactionHistory } from '../transactions/columns.ts';
 import { canonicalJson, isPrimitive, ValueInterner } from '../value.ts';
-import { HistoryError, type RawOperation } from './events.ts';
+import { HistoryError } from './form.ts';
+import { operationOf, requireAcknowledged, required } from './reader.ts';
+import type { RawOperation } from './recording.ts';
 
 /** Maps the names that histories use for micro-operations to ours. */
 const NAMES: Readonly<Record<string, string>> = {
@@ -22,18 +24,49 @@ const NAMES: Readonly<Record<string, string>> = {
  * @throws {HistoryError}
  */
 export function readTransactions(
-  history: readonly RawOperation[],
+  raw: readonly RawOperation[],
   values = new ValueInterner(),
 ): TransactionHistory {
-  const raw = history.map((op) => (isUnlabelledTransaction(op) ? { ...op, f: 'txn' } : op));
+  for (const operation of raw) if (isUnlabelledTransaction(operation)) operation.f = 'txn';
   const reader = new TransactionReader(values, isListAppend(raw));
   return raw.map((operation) => {
-    const { client, outcome, callAt, returnAt, line } = operation;
     const input = reader.transaction(operation, operation.asked);
-    const output = outcome === 'ok' ? reader.answer(operation, input) : undefined;
-    const base = { client, input, outcome, callAt, returnAt, line };
-    return output === undefined ? base : { ...base, output };
+    const output = operation.outcome === 'ok' ? reader.answer(operation, input) : undefined;
+    return operationOf(operation, input, output);
   });
+}
+
+/**
+ * Returns a function that shrinks a committed transaction as soon as it is read, to a third of its
+ * memory. Its completion stands in for its invocation, and equal reads of a list share one array.
+ */
+export function transactionCompactor(): (operation: RawOperation) => void {
+  const lastReads = new Map<unknown, readonly unknown[]>();
+  return (operation) => {
+    const { f, asked, answered } = operation;
+    if (f !== 'txn' || !Array.isArray(asked) || !Array.isArray(answered)) return;
+    const isEcho = (micro: unknown, i: number) =>
+      Array.isArray(micro) &&
+      Array.isArray(asked[i]) &&
+      micro[0] === asked[i][0] &&
+      micro[1] === asked[i][1] &&
+      (NAMES[micro[0]] === 'r' || micro[2] === asked[i][2]);
+    if (asked.length !== answered.length || !answered.every(isEcho)) return;
+    operation.asked = answered;
+    for (let i = 0; i < answered.length; i++) {
+      const micro: unknown[] = answered[i];
+      const list = micro[2];
+      if (micro[0] !== 'r' || micro.length !== 3 || !Array.isArray(list)) continue;
+      const last = lastReads.get(micro[1]);
+      const known = last?.[2];
+      const isSame =
+        Array.isArray(known) &&
+        known.length === list.length &&
+        list.every((element, at) => element === known[at]);
+      if (isSame) answered[i] = last;
+      else lastReads.set(micro[1], micro);
+    }
+  };
 }
 
 /** Some workloads, such as long-fork, label a transaction `:read` or `:write` instead of `:txn`. */
@@ -74,6 +107,7 @@ class TransactionReader {
         `a transaction is ${formatted}; expected [[:r x nil] [:w x 1] …]`,
       );
     }
+    if (value.every(this.#isNormal)) return value;
     return value.map((micro) => {
       const isMicro = Array.isArray(micro) && micro.length >= 2 && micro.length <= 3;
       if (isMicro) return this.#micro(nameOf(String(micro[0]), line), micro[1], micro[2]);
@@ -86,12 +120,22 @@ class TransactionReader {
 
   /** The output of a transaction. A single write needs no value in its completion. */
   answer(operation: RawOperation, input: Transaction): Transaction {
-    const { f, answered, line } = operation;
-    if (f === 'txn') return this.transaction(operation, answered);
-    if (input[0]?.[0] !== 'r') return input;
-    if (answered !== undefined) return this.transaction(operation, answered);
-    throw new HistoryError(line, `the ${f} has no "answered"; expected a value, or null`);
+    const { f, asked, answered } = operation;
+    if (f === 'txn') return answered === asked ? input : this.transaction(operation, answered);
+    if (input[0]?.[0] === 'r') return this.transaction(operation, required(operation, 'answered'));
+    requireAcknowledged(operation);
+    return input;
   }
+
+  /** Whether a micro-operation needs no conversion, and so no copy. */
+  readonly #isNormal = (micro: unknown): micro is MicroOperation => {
+    if (!Array.isArray(micro) || micro.length !== 3 || !isPrimitive(micro[1])) return false;
+    const value: unknown = micro[2];
+    if (micro[0] === 'append' || micro[0] === 'w') return isPrimitive(value);
+    if (micro[0] !== 'r') return false;
+    if (value === null || isPrimitive(value)) return true;
+    return this.#isListAppend && Array.isArray(value) && value.every(isPrimitive);
+  };
 
   #micro(f: string, key: unknown, value: unknown): MicroOperation {
     const scalar = (item: unknown) => this.#values.scalar(item);

@@ -7,10 +7,13 @@
  */
 import { byCall, type History, type Operation, precedes } from '../history.ts';
 import type { Model } from '../models.ts';
+import type { DirectMethod, Proof } from './direct-method.ts';
 import { LinearizationSearch, type SearchLimits } from './search.ts';
 
 /** The default limit on search steps, for all keys together. */
 export const STEPS_MAX = 2_000_000;
+
+const LONGEST_ORDER_STEPS = 100_000;
 
 /** On easy histories, looking ahead costs more than it saves. */
 const LOOK_AHEAD_AFTER_STEPS = 100;
@@ -24,6 +27,8 @@ export interface Refutation<Input, Output> {
    */
   readonly stuck: Operation<Input, Output>;
   readonly steps: number;
+  /** A direct method explains its own verdict. */
+  readonly proof?: Proof<Input, Output>;
 }
 
 export type LinearizabilityResult<Input = unknown, Output = unknown> =
@@ -59,18 +64,38 @@ export function partition<Input, Output>(
   return parts;
 }
 
+export interface CheckOptions<Input, Output> extends SearchLimits {
+  /** Is tried on each key before the search. */
+  readonly direct?: DirectMethod<Input, Output>;
+  /** Is called with the share of the operations whose keys are done. */
+  readonly onProgress?: (share: number) => void;
+}
+
 /** Decides whether a history is linearizable. Checks small keys first, and stops at a violation. */
 export function checkLinearizability<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
-  { stepsMax = STEPS_MAX, lookAheadAfterSteps = LOOK_AHEAD_AFTER_STEPS }: SearchLimits = {},
+  options: CheckOptions<Input, Output> = {},
 ): LinearizabilityResult<Input, Output> {
+  const { stepsMax = STEPS_MAX, lookAheadAfterSteps = LOOK_AHEAD_AFTER_STEPS } = options;
   const parts = [...partition(model, history)];
   parts.sort((a, b) => a[1].length - b[1].length);
   const orders = new Map<string, History<Input, Output>>();
   let undecided: LinearizabilityResult<Input, Output> | undefined;
   let steps = 0;
+  let done = 0;
   for (const [key, operations] of parts) {
+    options.onProgress?.(done / history.length);
+    done += operations.length;
+    const direct = options.direct?.(operations);
+    if (direct?.verdict === 'violated') {
+      const { proof } = direct;
+      return { verdict: 'violated', key, operations, stuck: proof.culprit, steps, proof };
+    }
+    if (direct?.verdict === 'ok') {
+      orders.set(key, direct.order);
+      continue;
+    }
     const order = onlyOrderOf(operations);
     if (order !== undefined) {
       const stuck = firstIllegal(model, order);
@@ -97,8 +122,22 @@ export function checkLinearizability<State, Input, Output>(
   return undecided ?? { verdict: 'ok', orders, steps };
 }
 
+/** The longest legal order that a search finds in a history of one key that has no linearization. */
+export function longestOrderOf<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  operations: History<Input, Output>,
+): History<Input, Output> {
+  const search = new LinearizationSearch(model, operations);
+  // Pruning would give up on a branch long before it reaches its dead end.
+  search.run({
+    stepsMax: LONGEST_ORDER_STEPS + 2 * operations.length,
+    lookAheadAfterSteps: Infinity,
+  });
+  return search.longestOrder;
+}
+
 /** The operations in call order if no two overlap, since that is then the only possible order. */
-function onlyOrderOf<Input, Output>(
+export function onlyOrderOf<Input, Output>(
   operations: readonly Operation<Input, Output>[],
 ): readonly Operation<Input, Output>[] | undefined {
   if (operations.some(({ outcome }) => outcome !== 'ok')) return undefined;

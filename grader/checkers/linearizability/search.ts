@@ -24,6 +24,7 @@
 import { byCall, type History, type Operation } from '../history.ts';
 import type { LookAhead, Model } from '../models.ts';
 import { EventList, isCall, operationAt } from './event-list.ts';
+import { LongestOrder } from './longest-order.ts';
 import { StateDemand } from './state-demand.ts';
 import { IMPOSSIBLE, Transitions } from './transitions.ts';
 import { VisitedSet } from './visited-set.ts';
@@ -79,6 +80,7 @@ export class LinearizationSearch<State, Input, Output> {
 
   /** The linearization so far. */
   readonly #order: number[] = [];
+  readonly #longest = new LongestOrder();
   readonly #isLinearized: Uint8Array;
   /** class → a number of its first operations that are all linearized */
   readonly #linearizedInClass: Int32Array;
@@ -97,7 +99,7 @@ export class LinearizationSearch<State, Input, Output> {
     for (const [i, { outcome, input, output }] of operations.entries()) {
       if (outcome === 'ok' && model.isRead?.(input, output)) isRead[i] = 1;
     }
-    const idOf = (state: State) => transitions.idOf(state);
+    const idOf = (state: State) => transitions.contentOf(transitions.idOf(state));
 
     this.#model = model;
     this.#operations = operations;
@@ -121,6 +123,11 @@ export class LinearizationSearch<State, Input, Output> {
     return this.#events.concurrency;
   }
 
+  /** The longest legal order that the search has met. */
+  get longestOrder(): History<Input, Output> {
+    return this.#longest.including(this.#order).map((i) => this.#operations[i]!);
+  }
+
   /**
    * Returns a linearization, `violated` if there is none, or `undecided` after `stepsMax` steps.
    */
@@ -136,7 +143,7 @@ export class LinearizationSearch<State, Input, Output> {
     let state = transitions.idOf(this.#model.initial);
     this.#linearizeReads(state);
     const unreachable = [...demand.consumers.keys()].filter(
-      (id) => id !== state && demand.isUnreachable(id),
+      (id) => id !== transitions.contentOf(state) && demand.isUnreachable(id),
     );
     if (mayPrune && unreachable.length > 0) {
       return this.#violatedAt(
@@ -203,8 +210,11 @@ export class LinearizationSearch<State, Input, Output> {
           const nextReturn = events.firstReturn();
           const nextRank = events.rankAt(nextReturn);
           this.#updateMask(orderLength, rank, nextRank);
-          const isDeadEnd = mayPrune && to !== state && demand.isUnreachable(state);
-          if (isDeadEnd) prunedRank = Math.max(prunedRank, this.#firstRankRequiring(state));
+          const isDeadEnd = mayPrune && this.#abandons(state, to);
+          if (isDeadEnd) {
+            const left = transitions.contentOf(state);
+            prunedRank = Math.max(prunedRank, this.#firstRankRequiring(left));
+          }
           if (!isDeadEnd && passesLookAhead(to) && visited.add(nextRank, to, this.#mask)) {
             stack.push(frame);
             state = to;
@@ -228,6 +238,13 @@ export class LinearizationSearch<State, Input, Output> {
     const { byRank } = this.#events;
     this.stuck = this.#operations[byRank[Math.min(rank, byRank.length - 1)]!];
     return 'violated';
+  }
+
+  /** Whether going from `state` to `to` leaves a state for good that an operation still requires. */
+  #abandons(state: number, to: number): boolean {
+    if (to === state || this.#demand.consumers.size === 0) return false;
+    const left = this.#transitions.contentOf(state);
+    return this.#demand.isUnreachable(left) && left !== this.#transitions.contentOf(to);
   }
 
   /** The rank of the first remaining operation that requires this state. */
@@ -263,6 +280,7 @@ export class LinearizationSearch<State, Input, Output> {
 
   #backtrack({ orderLength, mask }: Frame): void {
     const { classOf, indexInClass } = this.#transitions;
+    this.#longest.beforeBacktrack(this.#order, orderLength);
     while (this.#order.length > orderLength) {
       const i = this.#order.pop()!;
       if (this.#operations[i]!.outcome === 'ok') this.#events.unlift(i);
@@ -283,7 +301,7 @@ export class LinearizationSearch<State, Input, Output> {
       if (
         this.#isRead[i] === 1 &&
         this.#isNextInSession(i) &&
-        this.#transitions.step(state, i) === state
+        this.#transitions.step(state, i) !== IMPOSSIBLE
       ) {
         this.#linearize(i);
         // The following entry may be the read's own return, which has just been lifted.
@@ -338,7 +356,7 @@ export class LinearizationSearch<State, Input, Output> {
     const differs = (i: number) => transitions.step(to, i) !== transitions.step(state, i);
     for (let entry = events.next[0]!; isCall(entry); entry = events.next[entry]!) {
       const i = operationAt(entry);
-      if (this.#isRead[i] === 1 ? transitions.step(to, i) === to : differs(i)) return true;
+      if (this.#isRead[i] === 1 ? transitions.step(to, i) !== IMPOSSIBLE : differs(i)) return true;
     }
     return this.#stateDependent.some(
       (i) => this.#isLinearized[i] === 0 && events.isCalledBefore(i, firstReturn) && differs(i),

@@ -21,7 +21,10 @@ export class StateDemand<State, Input, Output> {
   /** state → all operations that require it, in return order */
   readonly consumers = new Map<number, number[]>();
 
-  /** Counts nothing if some operation changes the state without naming the result. */
+  /**
+   * Counts nothing if some operation changes the state without naming the result, or if equal
+   * states can have different ids, as under a model's own `equals`.
+   */
   constructor(
     model: Model<State, Input, Output>,
     operations: History<Input, Output>,
@@ -39,6 +42,7 @@ export class StateDemand<State, Input, Output> {
   ) {
     this.#requires = new Int32Array(operations.length).fill(NONE);
     this.#produces = new Int32Array(operations.length).fill(NONE);
+    if (model.equals !== undefined) return;
     const results = operations.map((operation, i) =>
       isRead[i] === 1 ? undefined : model.leaves?.(operation.input, knownOutput(operation)),
     );

@@ -5,6 +5,7 @@
 import { type History, knownOutput } from '../history.ts';
 import type { Model } from '../models.ts';
 import { StateTable } from '../state-table.ts';
+import { contentKey, structuralKey } from '../structure.ts';
 import { TransitionCache } from './transition-cache.ts';
 
 /** The result of an operation that the model does not allow in a state. */
@@ -21,7 +22,10 @@ export class Transitions<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: History<Input, Output>;
   readonly #representative: ((state: State) => State) | undefined;
-  readonly #states = new StateTable<State>();
+  readonly #states: StateTable<State>;
+  readonly #contentIds = new Map<string, number>();
+  /** state → the id of its content, once that has been asked for */
+  readonly #contentOf: number[] = [];
   readonly #cache = new TransitionCache();
 
   /** @param byReturn the indices of all operations, in return order */
@@ -32,6 +36,7 @@ export class Transitions<State, Input, Output> {
   ) {
     this.#model = model;
     this.#operations = operations;
+    this.#states = new StateTable(model);
     this.#representative = model.representative?.(operations);
     this.classOf = new Int32Array(operations.length);
     this.indexInClass = new Int32Array(operations.length);
@@ -39,7 +44,7 @@ export class Transitions<State, Input, Output> {
     for (const i of byReturn) {
       const operation = operations[i]!;
       const { outcome, input } = operation;
-      const key = `${outcome} ${JSON.stringify(input)} ${JSON.stringify(knownOutput(operation))}`;
+      const key = `${outcome} ${structuralKey(input)} ${structuralKey(knownOutput(operation))}`;
       let id = classIds.get(key);
       if (id === undefined) {
         id = this.classes.push([]) - 1;
@@ -55,6 +60,23 @@ export class Transitions<State, Input, Output> {
     return this.#states.idOf(this.#representative ? this.#representative(state) : state);
   }
 
+  /**
+   * One id for all states that differ only in the order of their entries. A model's `needs` and
+   * `leaves` cannot know in which order its `step` has added them.
+   */
+  contentOf(id: number): number {
+    const state = this.stateOf(id);
+    if (typeof state !== 'object') return id;
+    let content = this.#contentOf[id];
+    if (content === undefined) {
+      const key = contentKey(state);
+      content = this.#contentIds.get(key) ?? id;
+      this.#contentIds.set(key, content);
+      this.#contentOf[id] = content;
+    }
+    return content;
+  }
+
   stateOf(id: number): State {
     return this.#states.stateOf(id);
   }
@@ -65,8 +87,9 @@ export class Transitions<State, Input, Output> {
     let to = this.#cache.get(state, operationClass);
     if (to === undefined) {
       const operation = this.#operations[i]!;
-      const next = this.#model.step(this.stateOf(state), operation.input, knownOutput(operation));
-      to = next === undefined ? IMPOSSIBLE : this.idOf(next);
+      const from = this.stateOf(state);
+      const next = this.#model.step(from, operation.input, knownOutput(operation));
+      to = next === undefined ? IMPOSSIBLE : next === from ? state : this.idOf(next);
       this.#cache.set(state, operationClass, to);
     }
     return to;

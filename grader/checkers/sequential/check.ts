@@ -52,7 +52,7 @@ export function checkSequential<State, Input, Output>(
     const key = model.key?.(input) ?? '';
     if (!keys.has(key)) keys.set(key, keys.size);
   }
-  const states = new StateTable<State>();
+  const states = new StateTable(model);
   const keyStates = Array.from(keys, () => states.idOf(model.initial));
   const positions = sessions.map(() => 0);
   const configuration = new ConfigurationId(sessions.length + keyStates.length);

@@ -136,36 +136,39 @@ describe('registers', () => {
     ],
     ['G-single-realtime', ['G-single-realtime'], 'strong-snapshot-isolation', 'a w x 1\nb r x'],
     [
-      'no-order: two blind writes are read in both orders',
-      ['no-order'],
-      'repeatable-read',
+      'G-single: two blind writes are read in both orders',
+      ['G-single'],
+      'snapshot-isolation',
       'a w x 1\n| b w x 2\n| c r x 1, w y 1\n| d r x 2, r y 1, w z 1\n| e r x 1, r z 1',
     ],
     [
-      'no-order-process',
-      ['no-order-process'],
-      'strong-session-serializable',
+      'G-single-process: a client sees a blind write come back',
+      ['G-single-process'],
+      'strong-session-snapshot-isolation',
       'a w x 1\n| b w x 2\n| c r x 1\nc r x 2\nc r x 1',
     ],
     [
-      'no-order-realtime',
-      ['no-order-realtime'],
-      'strict-serializable',
+      'G-single-realtime: a stale read of a blind write',
+      ['G-single-realtime'],
+      'strong-snapshot-isolation',
       'a w x 1\nb w x 2\nc r x 1',
+    ],
+    [
+      'no-order: write skew of blind writes',
+      ['no-order'],
+      'repeatable-read',
+      'a w x 1, w y 1\n| b r x 1, w y 2\n| c r y 1, w x 2',
     ],
   ])('%s', (_, names, weakest, text) => {
     expect(registers(text)).toEqual([names, weakest]);
   });
 });
 
-test('blind writes that no search can order are undecided, with advice', () => {
-  const many = Array.from({ length: 40 }, (_, i) => `| c${i}~ w x ${i}, w y ${i}`).join('\n');
-  const readers = Array.from({ length: 20 }, (_, i) => `| r${i}~ r x ${i}, r z ${19 - i}`);
-  const writers = Array.from({ length: 20 }, (_, i) => `| w${i}~ w z ${i}, r y ${i}`);
-  const text = [many.slice(2), ...readers, ...writers].join('\n');
-  const result = checkRwRegister(parse(text, false), { level: 'snapshot-isolation' });
-  expect(result.verdict).toMatch(/ok|undecided/);
-  expect(result.undecided.why).toContain('blind writes');
+test('without a search, blind writes are undecided unless there is only one order', () => {
+  const verdictOf = (text: string) =>
+    checkRwRegister(parse(text, false), { orderStepsMax: 0 }).verdict;
+  expect(verdictOf('a w x 1\nb w x 2\nc r x 1')).toBe('violated');
+  expect(verdictOf('a w x 1\n| b w x 2\nc r x 1')).toBe('undecided');
 });
 
 describe('malformed histories are refused, with the line and what was expected', () => {

@@ -2,10 +2,16 @@
  * Collects the anomalies of a history, with one entry for each kind. A broken system shows the same
  * anomaly thousands of times, so one instance is kept as the example and the rest are counted.
  */
-import type { AnomalyName } from './levels.ts';
+import { type AnomalyName, anomaliesForbiddenBy, type Level } from './levels.ts';
 
 /** Names a transaction, such as "T2". Each explanation has its own numbering. */
 export type NameOf = (transaction: number) => string;
+
+/** Describes the edge of `kind` from one transaction to another. */
+export type ExplainEdge = (from: number, to: number, kind: number, name: NameOf) => string;
+
+/** The kinds of edges, as Elle names them. */
+export type EdgeName = 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
 
 export interface AnomalyInstance {
   readonly name: AnomalyName;
@@ -15,6 +21,10 @@ export interface AnomalyInstance {
   readonly transactions: readonly number[];
   /** One sentence for each step of the argument. */
   readonly argument: (name: NameOf) => readonly string[];
+  /** In a cycle, the edge that leaves each transaction. Each is one step of the argument. */
+  readonly edges?: readonly EdgeName[];
+  /** One sentence for each version order that the argument relies on, and that no read shows. */
+  readonly premises?: (name: NameOf) => readonly string[];
 }
 
 export interface Anomaly extends AnomalyInstance {
@@ -33,8 +43,8 @@ export class AnomalyLog {
     this.#byName.set(finding.name, { ...(better ? finding : known), times });
   }
 
-  has(name: AnomalyName): boolean {
-    return this.#byName.has(name);
+  rulesOut(level: Level): boolean {
+    return anomaliesForbiddenBy(level).some((name) => this.#byName.has(name));
   }
 
   all(): readonly Anomaly[] {
@@ -42,10 +52,25 @@ export class AnomalyLog {
   }
 }
 
+/** Versions of one key that are known to follow each other directly. */
+export interface Segment {
+  /** The transaction that wrote the first version, and the row of that write. */
+  readonly first: number;
+  readonly firstRow: number;
+  readonly last: number;
+  readonly lastRow: number;
+  /** The transactions that read the last version. */
+  readonly readers: readonly number[];
+}
+
 /** The dependencies between transactions that a workload (lists or registers) reveals. */
 export interface Dependencies {
   /** transaction → 1 if it took effect: it committed, or it is indeterminate and was observed */
   readonly tookEffect: Uint8Array;
+  /** The numbers of the keys whose version order the reads leave open. */
+  readonly openKeys: readonly number[];
+  /** For each of these keys, its segments. Meaningful only if no update was lost. */
+  segments(): readonly (readonly Segment[])[];
   /** Describes the edge of `kind` (WW, WR or RW) from `from` to `to`. */
   explain(from: number, to: number, kind: number, name: NameOf): string;
   /**

@@ -3,8 +3,9 @@
  * keys as small integers. A million transactions can then be scanned in tenths of a second. The
  * shape of the history is validated here, once, with line numbers.
  */
-import type { History, Operation } from '../history.ts';
-import { CompositeValue, canonicalJson, isPrimitive } from '../value.ts';
+import { type History, locationOf, MalformedHistory, type Operation } from '../history.ts';
+import { validated } from '../validate.ts';
+import { CompositeValue, canonicalJson, formatJson, isPrimitive, truncate } from '../value.ts';
 
 /** A key or a written value. Equal ones are `===`. */
 export type Scalar = string | number | boolean | CompositeValue;
@@ -16,11 +17,6 @@ export type Transaction = readonly MicroOperation[];
  * the same micro-operations with the values read, and is meaningful for `ok` only.
  */
 export type TransactionHistory = History<Transaction, Transaction>;
-
-/** A history that cannot be checked because its shape is wrong. */
-export class MalformedHistory extends Error {
-  override readonly name = 'MalformedHistory';
-}
 
 export interface Columns {
   readonly history: TransactionHistory;
@@ -46,10 +42,11 @@ export interface Columns {
 
 /** @param write what a write is called in this kind of history */
 export function columnsOf(
-  history: TransactionHistory,
+  recorded: TransactionHistory,
   write: 'append' | 'w',
   initial: unknown = null,
 ): Columns {
+  const history = validated(recorded);
   let rowsMax = 0;
   for (let t = 0; t < history.length; t++) rowsMax += microOperationsOf(history, t, write).length;
 
@@ -114,12 +111,6 @@ export function columnsOf(
   };
 }
 
-/** "line 12", or "operation 12" if the history has no line numbers. */
-export function locationOf(history: TransactionHistory, t: number): string {
-  const line = history[t]?.line;
-  return line === undefined ? `operation ${t + 1}` : `line ${line}`;
-}
-
 export function isScalar(value: unknown): value is Scalar {
   return isPrimitive(value) || value instanceof CompositeValue;
 }
@@ -179,6 +170,16 @@ function badMicroOperationError(history: TransactionHistory, t: number, i: numbe
 
 export function formatValue(value: unknown): string {
   const isExact = Array.isArray(value) || value instanceof CompositeValue;
-  const text = isExact ? canonicalJson(value) : (JSON.stringify(value) ?? String(value));
-  return text.length > 160 ? `${text.slice(0, 159)}…` : text;
+  const text = isExact
+    ? canonicalJson(value)
+    : value === undefined
+      ? 'undefined'
+      : formatJson(value);
+  return truncate(text, 160);
+}
+
+/** Formats what a read of a list returned. A long one is cut at the front: its end matters most. */
+export function formatList(value: unknown): string {
+  const list = Array.isArray(value) ? value : [];
+  return list.length <= 8 ? formatValue(list) : `[…,${list.slice(-6).map(formatValue).join(',')}]`;
 }

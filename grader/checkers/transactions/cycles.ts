@@ -5,7 +5,7 @@
  * for snapshot isolation (see `withoutAdjacentRw`). Only the search for a short example has a step
  * limit. When it is reached, the shortest cycle so far is reported. No verdict depends on it.
  */
-import type { AnomalyLog, Dependencies, NameOf } from './anomaly-log.ts';
+import type { AnomalyLog, Dependencies, EdgeName, ExplainEdge } from './anomaly-log.ts';
 import {
   type Components,
   components,
@@ -25,7 +25,6 @@ import {
   type AnomalyName,
   anomaliesForbiddenBy,
   type ClientOrder,
-  CYCLES,
   type CycleName,
   LEVELS,
   ORDERS,
@@ -49,8 +48,7 @@ interface CycleSearchInput {
   readonly anomalyLog: AnomalyLog;
   /** How many edges to visit in search of short cycles. */
   readonly stepsMax: number;
-  /** Describes an edge of any kind. */
-  readonly explain: (from: number, to: number, kind: number, name: NameOf) => string;
+  readonly explain: ExplainEdge;
 }
 
 /** Logs cycles of each kind that rules out more than the anomalies found before. */
@@ -231,7 +229,8 @@ class CycleSearch {
     const { explain, anomalyLog } = this.#input;
     const next = (i: number) => cycle[(i + 1) % cycle.length]!.from;
     anomalyLog.add({
-      name: classify(cycle),
+      name: suffixed(classify(cycle), clientOrderOf(cycle)),
+      edges: cycle.map(({ kind }) => edgeNameOf(kind)),
       transactions: cycle.map((step) => step.from),
       argument: (name) => cycle.map(({ from, kind }, i) => explain(from, next(i), kind, name)),
     });
@@ -258,14 +257,29 @@ function edgesByComponent(
   return groups;
 }
 
-function classify(cycle: readonly CycleEdge[]): AnomalyName {
-  const has = (kind: number) => cycle.some((step) => step.kind === kind);
-  const order = has(REALTIME) ? 'realtime' : has(SESSION) ? 'session' : 'none';
+const EDGE_NAMES: Readonly<Record<number, EdgeName>> = {
+  [WW]: 'ww',
+  [WR]: 'wr',
+  [RW]: 'rw',
+  [SESSION]: 'process',
+  [REALTIME]: 'realtime',
+};
+
+export const edgeNameOf = (kind: number) => EDGE_NAMES[kind]!;
+
+const hasEdge = (cycle: readonly CycleEdge[], kind: number) =>
+  cycle.some((step) => step.kind === kind);
+
+function clientOrderOf(cycle: readonly CycleEdge[]): ClientOrder {
+  if (hasEdge(cycle, REALTIME)) return 'realtime';
+  return hasEdge(cycle, SESSION) ? 'session' : 'none';
+}
+
+export function classify(cycle: readonly CycleEdge[]): CycleName {
   const rw = cycle.filter((step) => step.kind === RW).length;
-  const [G0, G1c, single, nonadjacent, item] = CYCLES;
-  if (rw === 0) return suffixed(has(WR) ? G1c : G0, order);
-  if (rw === 1) return suffixed(single, order);
-  return suffixed(hasAdjacentRw(cycle) ? item : nonadjacent, order);
+  if (rw === 0) return hasEdge(cycle, WR) ? 'G1c' : 'G0';
+  if (rw === 1) return 'G-single';
+  return hasAdjacentRw(cycle) ? 'G2-item' : 'G-nonadjacent';
 }
 
 function hasAdjacentRw(cycle: readonly CycleEdge[]): boolean {

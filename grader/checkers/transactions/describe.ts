@@ -1,12 +1,21 @@
 /**
- * Formats a result in at most twelve lines for a narrow terminal: the levels that are ruled out,
+ * Formats a result in about twelve lines for a narrow terminal: the levels that are ruled out,
  * the worst anomaly as a proof that a reader can check by hand, and the levels that still hold.
  */
 import { plural, wrap } from '../../results/text.ts';
+import { locationOf } from '../history.ts';
+import { truncate } from '../value.ts';
 import type { Anomaly, NameOf } from './anomaly-log.ts';
 import type { TransactionResult } from './check.ts';
-import { formatValue, locationOf, type MicroOperation, type Transaction } from './columns.ts';
-import { type AnomalyName, CYCLES, formatLevel, type Level } from './levels.ts';
+import {
+  formatList,
+  formatValue,
+  type MicroOperation,
+  type Scalar,
+  type Transaction,
+  type TransactionHistory,
+} from './columns.ts';
+import { type AnomalyName, formatLevel, type Level } from './levels.ts';
 
 const LINES_MAX = 12;
 /** A cycle with more edges than this is abbreviated to its first edges and its last. */
@@ -23,6 +32,7 @@ const ANOMALY_DESCRIPTIONS: Readonly<Record<string, string>> = {
   'G2-item': 'each missed what the other wrote (write skew)',
   'duplicate-elements': 'one append took effect twice',
   'no-order': 'no order of the transactions explains what they read',
+  'no-snapshot-order': 'no order of the writes gives each transaction a snapshot',
   'dirty-update': 'a write was built on one that failed',
   'garbage-read': 'a read returned a value that was never written',
   'future-read': 'a transaction read what it had yet to write',
@@ -36,7 +46,8 @@ export interface DescribeOptions {
   /** @default 80 */
   readonly width?: number;
   /**
-   * Wraps long transactions instead of truncating them, if there are enough lines. @default false
+   * Shows every step of a transaction, as far as twelve lines allow. Otherwise a long transaction
+   * is reduced to the steps that the proof rests on, and none is left out. @default false
    */
   readonly whole?: boolean;
 }
@@ -57,7 +68,7 @@ export function describeVerdict({
     : `undecided: nothing rules out ${formatLevel(level)} for ${counted}, but ${undecided.why}.`;
 }
 
-/** At most twelve lines of at most `width` columns. */
+/** About twelve lines of at most `width` columns. */
 export function describeTransactionResult(
   result: TransactionResult,
   { width = 80, whole = false }: DescribeOptions = {},
@@ -111,21 +122,36 @@ function describeAnomaly(
 ): string[] {
   const { transactions, argument } = anomaly;
   const name: NameOf = (t) => `T${transactions.indexOf(t) + 1}`;
-  const isCycle = CYCLES.some((cycle) => anomaly.name.startsWith(cycle));
+  const isCycle = anomaly.edges !== undefined;
   const sentences = argument(name);
   const steps = isCycle
     ? describeCycle(sentences, transactions, name).flatMap((line) => indented(line, width))
     : sentences.flatMap((line) => indented(line, width));
   if (isCycle) steps.push('  So T1 would have to come before itself: a contradiction.');
-  const meaning = `  ${ANOMALY_DESCRIPTIONS[withoutSuffix(anomaly.name)]}.`;
+  steps.unshift(...(anomaly.premises?.(name) ?? []).flatMap((line) => indented(line, width)));
+  const meaning = `  ${meaningOf(anomaly.name)}.`;
+  const define = (t: number, micros: string) =>
+    `Let ${name(t)} = ${locationOf(result.history, t)}, client ${result.history[t]!.client}: ${micros}`;
+  const definitions = transactions.map((t) =>
+    define(t, microOperationsOf(result.history[t]!).map(formatMicroOperation).join(', ')),
+  );
+  if (!whole) {
+    const isShown = (i: number) =>
+      transactions.length <= STEPS_MAX || i < STEPS_MAX || i === transactions.length - 1;
+    const brief = transactions.flatMap((t, i) => {
+      if (!isShown(i)) return [];
+      if (definitions[i]!.length + 2 <= width) return [`  ${definitions[i]}`];
+      return indented(define(t, abridge(result, anomaly, t, sentences)), width);
+    });
+    return [meaning, ...brief, ...steps];
+  }
   const linesLeft = linesMax - steps.length - 1;
-  const definitions = transactions.map((t) => `Let ${name(t)} = ${describeTransaction(result, t)}`);
   const wrapped = definitions.flatMap((line) => indented(line, width));
   // Truncation must be visible, or the line would seem to describe a different transaction.
   const fitting = definitions
     .slice(0, Math.max(0, linesLeft))
     .map((line) => truncate(`  ${line}`, width));
-  return [meaning, ...(whole && wrapped.length <= linesLeft ? wrapped : fitting), ...steps];
+  return [meaning, ...(wrapped.length <= linesLeft ? wrapped : fitting), ...steps];
 }
 
 /** Formats "T1 is before T2: why." for each edge. A long cycle is abbreviated. */
@@ -143,23 +169,43 @@ function describeCycle(
   });
 }
 
-const withoutSuffix = (name: AnomalyName) => name.replace(/-(process|realtime)$/, '');
+export const meaningOf = (name: AnomalyName) =>
+  ANOMALY_DESCRIPTIONS[name.replace(/-(process|realtime)$/, '')] ?? name;
 
 function indented(sentence: string, width: number): string[] {
   return wrap(sentence, width - 4).map((line, i) => (i === 0 ? `  ${line}` : `    ${line}`));
 }
 
-function truncate(line: string, width: number): string {
-  return line.length <= width ? line : `${line.slice(0, width - 1)}…`;
+export const microOperationsOf = ({
+  outcome,
+  input,
+  output,
+}: TransactionHistory[number]): Transaction => (outcome === 'ok' ? (output ?? []) : input);
+
+/** The steps of a transaction on the keys that a proof names. `…` stands for the others. */
+function abridge(
+  { history }: TransactionResult,
+  { transactions }: Anomaly,
+  t: number,
+  sentences: readonly string[],
+): string {
+  const proof = ` ${sentences.join(' ').replaceAll(/[,.:;](?= |$)/g, ' ')} `;
+  const others = transactions.filter((other) => other !== t);
+  const shared = new Set(
+    others.flatMap((other) => microOperationsOf(history[other]!).map(([, key]) => key)),
+  );
+  const isNeeded = (key: Scalar) =>
+    proof.includes(` ${formatValue(key)} `) && (others.length === 0 || shared.has(key));
+  const parts = microOperationsOf(history[t]!).map(([f, key, value]) => {
+    if (!isNeeded(key)) return '…';
+    return Array.isArray(value)
+      ? `read ${key} = ${formatList(value)}`
+      : formatMicroOperation([f, key, value]);
+  });
+  return parts.filter((part, i) => part !== '…' || parts[i - 1] !== '…').join(', ');
 }
 
-function describeTransaction({ history }: TransactionResult, t: number): string {
-  const { client, outcome, input, output } = history[t]!;
-  const micros: Transaction = outcome === 'ok' ? (output ?? []) : input;
-  return `${locationOf(history, t)}, client ${client}: ${micros.map(formatMicroOperation).join(', ')}`;
-}
-
-function formatMicroOperation([f, key, value]: MicroOperation): string {
+export function formatMicroOperation([f, key, value]: MicroOperation): string {
   if (f === 'r') return `read ${key} = ${value === undefined ? 'null' : formatValue(value)}`;
   return f === 'append'
     ? `append ${formatValue(value)} to ${key}`

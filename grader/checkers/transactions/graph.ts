@@ -28,20 +28,13 @@ export class Edges {
   to: Int32Array;
   kind: Uint8Array;
 
-  constructor(transactionCount: number) {
+  constructor(transactionCount: number, expectedLength = transactionCount * 4) {
     this.transactionCount = transactionCount;
     this.nodes = transactionCount;
-    const capacity = Math.max(64, transactionCount * 4);
+    const capacity = Math.max(64, expectedLength);
     this.from = new Int32Array(capacity);
     this.to = new Int32Array(capacity);
     this.kind = new Uint8Array(capacity);
-  }
-
-  copy(): Edges {
-    const copy = new Edges(this.transactionCount);
-    copy.nodes = this.nodes;
-    for (let e = 0; e < this.length; e++) copy.add(this.from[e]!, this.to[e]!, this.kind[e]!);
-    return copy;
   }
 
   auxiliary(): number {

@@ -19,7 +19,7 @@ type Suffixed<NameOf extends string> = NameOf | `${NameOf}-process` | `${NameOf}
 export type AnomalyName =
   | Suffixed<CycleName>
   | 'duplicate-elements'
-  | Suffixed<'no-order'>
+  | Suffixed<'no-order' | 'no-snapshot-order'>
   | 'G1a'
   | 'G1b'
   | 'dirty-update'
@@ -36,8 +36,8 @@ export const suffixed = <NameOf extends string>(
   order: ClientOrder,
 ): Suffixed<NameOf> => `${name}${SUFFIX[order]}` as Suffixed<NameOf>;
 
-const SI_CYCLES = ['G0', 'G1c', 'G-single', 'G-nonadjacent'] as const;
-const withSuffix = (names: readonly CycleName[], order: ClientOrder) =>
+const SI_ANOMALIES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'no-snapshot-order'] as const;
+const withSuffix = (names: typeof SI_ANOMALIES, order: ClientOrder) =>
   names.map((name) => suffixed(name, order));
 
 interface LevelSpec {
@@ -80,16 +80,16 @@ const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
   'cursor-stability': { includes: ['read-committed'], forbids: ['lost-update'] },
   'snapshot-isolation': {
     includes: ['read-atomic', 'cursor-stability'],
-    forbids: ['G-single', 'G-nonadjacent'],
+    forbids: ['G-single', 'G-nonadjacent', 'no-snapshot-order'],
   },
   'repeatable-read': {
     includes: ['read-atomic', 'cursor-stability'],
-    forbids: ['G-single', 'G-nonadjacent', 'G2-item', 'no-order'],
+    forbids: ['G-single', 'G-nonadjacent', 'no-snapshot-order', 'G2-item', 'no-order'],
   },
   serializable: { includes: ['snapshot-isolation', 'repeatable-read'], forbids: [] },
   'strong-session-snapshot-isolation': {
     includes: ['snapshot-isolation'],
-    forbids: withSuffix(SI_CYCLES, 'session'),
+    forbids: withSuffix(SI_ANOMALIES, 'session'),
   },
   'strong-session-serializable': {
     includes: ['strong-session-snapshot-isolation', 'serializable'],
@@ -97,7 +97,7 @@ const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
   },
   'strong-snapshot-isolation': {
     includes: ['strong-session-snapshot-isolation'],
-    forbids: withSuffix(SI_CYCLES, 'realtime'),
+    forbids: withSuffix(SI_ANOMALIES, 'realtime'),
   },
   'strict-serializable': {
     includes: ['strong-snapshot-isolation', 'strong-session-serializable'],

@@ -8,25 +8,17 @@
  * unknown order among themselves.
  */
 
-import type { AnomalyLog, Dependencies, NameOf } from './anomaly-log.ts';
-import { type Columns, formatValue } from './columns.ts';
+import type { AnomalyLog, Dependencies, NameOf, Segment } from './anomaly-log.ts';
+import { type Columns, formatList, formatValue } from './columns.ts';
 import { antiDependencyAdder, type Edges, RW, WR, WW } from './graph.ts';
 import { type ListVersions, listOf, listVersions } from './list-versions.ts';
-
-export interface ListDependencies extends Dependencies {
-  /**
-   * key number → the transactions with unread appends to it, if there are several. No client
-   * observed their order.
-   */
-  readonly unordered: ReadonlyMap<number, readonly number[]>;
-}
 
 /** Adds the dependencies to `edges`, and the anomalies that need no cycle to `anomalyLog`. */
 export function listDependencies(
   columns: Columns,
   edges: Edges,
   anomalyLog: AnomalyLog,
-): ListDependencies {
+): Dependencies {
   const versions = listVersions(columns, anomalyLog);
   const lists = new ListAnalysis(columns, versions);
   lists.addOrder(edges);
@@ -34,7 +26,7 @@ export function listDependencies(
   return lists;
 }
 
-class ListAnalysis implements ListDependencies {
+class ListAnalysis implements Dependencies {
   readonly #columns: Columns;
   readonly #versions: ListVersions;
   /** index in `order` → the first writer at or after it that took effect, or -1 */
@@ -42,7 +34,7 @@ class ListAnalysis implements ListDependencies {
   /** index in `order` → the last writer before it that took effect, or -1 */
   readonly #previousWriter: Int32Array;
   readonly #unread = new Map<number, number[]>();
-  readonly unordered = new Map<number, readonly number[]>();
+  readonly openKeys: number[] = [];
 
   constructor(columns: Columns, versions: ListVersions) {
     this.#columns = columns;
@@ -72,11 +64,21 @@ class ListAnalysis implements ListDependencies {
       if (list === undefined) this.#unread.set(key[row]!, [t]);
       else if (list.at(-1) !== t) list.push(t);
     }
-    for (const [k, list] of this.#unread) if (list.length > 1) this.unordered.set(k, list);
+    for (const [k, list] of this.#unread) if (list.length > 1) this.openKeys.push(k);
   }
 
   get tookEffect(): Uint8Array {
     return this.#versions.tookEffect;
+  }
+
+  /** Each transaction with unread appends to a key is a segment. */
+  segments(): Segment[][] {
+    return this.openKeys.map((k) =>
+      this.#unread.get(k)!.map((t) => {
+        const row = this.#unreadAppend(t, k);
+        return { first: t, firstRow: row, last: t, lastRow: row, readers: [] };
+      }),
+    );
   }
 
   #writerOr(row: number, fallback: number): number {
@@ -345,10 +347,4 @@ class ListAnalysis implements ListDependencies {
       }
     }
   }
-}
-
-/** Formats a list. A long one is cut at the front, because its end matters most. */
-function formatList(value: unknown): string {
-  const list = listOf(value);
-  return list.length <= 8 ? formatValue(list) : `[…,${list.slice(-6).map(formatValue).join(',')}]`;
 }

@@ -3,15 +3,9 @@
  * shows its whole past: every read must be a prefix of the longest one, which gives the order.
  */
 
+import { locationOf, MalformedHistory } from '../history.ts';
 import type { AnomalyLog } from './anomaly-log.ts';
-import {
-  type Columns,
-  formatValue,
-  isScalar,
-  locationOf,
-  MalformedHistory,
-  type Scalar,
-} from './columns.ts';
+import { type Columns, formatValue, isScalar, type Scalar } from './columns.ts';
 
 export interface ListVersions {
   /** transaction → 1 if it took effect: it committed, or it is indeterminate and was observed */
@@ -202,19 +196,19 @@ function addDuplicatesAndGarbage(
   const t = owner[row]!;
   const elementsSeen = new Set<unknown>();
   for (const element of listOf(value[row])) {
-    const what = `${formatValue(element)} in ${formatValue(keys[key[row]!])}`;
+    const what = () => `${formatValue(element)} in ${formatValue(keys[key[row]!])}`;
     if (elementsSeen.has(element))
       anomalyLog.add({
         name: 'duplicate-elements',
         transactions: [t],
-        argument: (name) => [`${name(t)} read ${what} twice; it was appended only once.`],
+        argument: (name) => [`${name(t)} read ${what()} twice; it was appended only once.`],
       });
     elementsSeen.add(element);
     if (!appends.has(element))
       anomalyLog.add({
         name: 'garbage-read',
         transactions: [t],
-        argument: (name) => [`${name(t)} read ${what}, which was never appended.`],
+        argument: (name) => [`${name(t)} read ${what()}, which was never appended.`],
       });
   }
 }

@@ -7,8 +7,9 @@
  * Huang et al. 2025).
  */
 
+import { locationOf, MalformedHistory } from '../history.ts';
 import type { AnomalyLog } from './anomaly-log.ts';
-import { type Columns, formatValue, isScalar, locationOf, MalformedHistory } from './columns.ts';
+import { type Columns, formatValue, isScalar } from './columns.ts';
 
 /** The version that a key has before any write. It reads as `columns.initial`. */
 export const INITIAL = -1;

@@ -3,11 +3,12 @@
  * saw (wr), and precedes every write that replaced that version (rw). Writers are ordered by what
  * they read, so every ww edge would parallel a wr edge and is omitted.
  *
- * Blind writes leave the version order partly unknown. The inferred edges still hold, and the rest
- * is `undecided` unless a search settles it (see `serial.ts`).
+ * Blind writes leave the version order partly unknown. The inferred edges still hold, and
+ * `version-order.ts` searches for the rest.
  */
 
-import type { AnomalyLog, Dependencies, NameOf } from './anomaly-log.ts';
+import { addTo } from '../lists.ts';
+import type { AnomalyLog, Dependencies, NameOf, Segment } from './anomaly-log.ts';
 import { type Columns, formatValue } from './columns.ts';
 import { antiDependencyAdder, type Edges, WR } from './graph.ts';
 import {
@@ -17,35 +18,27 @@ import {
   registerVersions,
 } from './register-versions.ts';
 
-export interface RegisterDependencies extends Dependencies {
-  /**
-   * key number → its version trees (rows of writes, parents first). Only keys whose versions are
-   * not totally ordered have an entry.
-   */
-  readonly trees: ReadonlyMap<number, readonly (readonly number[])[]>;
-  /** The reads of key number k, as pairs of reader and version (the row of a write, or INITIAL). */
-  readersOf(k: number): readonly (readonly [number, number])[];
-}
-
 /** Adds the dependencies to `edges`, and the anomalies that need no cycle to `anomalyLog`. */
 export function registerDependencies(
   columns: Columns,
   edges: Edges,
   anomalyLog: AnomalyLog,
-): RegisterDependencies {
+): Dependencies {
   const registers = new RegisterAnalysis(columns, registerVersions(columns, anomalyLog));
   registers.addReads(edges, anomalyLog);
   return registers;
 }
 
-class RegisterAnalysis implements RegisterDependencies {
+class RegisterAnalysis implements Dependencies {
   readonly #columns: Columns;
   readonly #versions: RegisterVersions;
   /** row of a write → the transactions that replaced its version */
   readonly #overwriters = new Map<number, number[]>();
   /** key number → the transactions that wrote it without having read a written version */
   readonly #initialOverwriters: number[][];
-  readonly trees = new Map<number, readonly (readonly number[])[]>();
+  /** key number → the rows of the writes that replaced no known version */
+  readonly #roots: number[][];
+  readonly openKeys: readonly number[];
 
   constructor(columns: Columns, versions: RegisterVersions) {
     this.#columns = columns;
@@ -74,33 +67,29 @@ class RegisterAnalysis implements RegisterDependencies {
         branches[k] = 1;
       }
     }
-    for (let k = 0; k < keys.length; k++)
-      if (branches[k] === 1 || roots[k]!.length > 1)
-        this.trees.set(
-          k,
-          roots[k]!.map((root) => this.#tree(root)),
-        );
+    this.#roots = roots;
+    this.openKeys = [...keys.keys()].filter((k) => branches[k] === 1 || roots[k]!.length > 1);
   }
 
   get tookEffect(): Uint8Array {
     return this.#versions.tookEffect;
   }
 
-  readersOf(k: number): readonly (readonly [number, number])[] {
-    const { owner, key, writes } = this.#columns;
-    const found: [number, number][] = [];
-    for (let row = 0; row < owner.length; row++)
-      if (key[row] === k && writes[row] === 0 && this.#versions.source[row] !== NO_VERSION)
-        found.push([owner[row]!, this.#versions.source[row]!]);
-    return found;
-  }
-
-  /** The versions that descend from `root`, each after its parent. */
-  #tree(root: number): readonly number[] {
-    const rows = new Set([root]);
-    for (const row of rows)
-      for (const t of this.#overwriters.get(row) ?? []) rows.add(this.#lastWrite(t, row));
-    return [...rows];
+  /** A segment begins at a root, and goes on through the transactions that read and replace it. */
+  segments(): Segment[][] {
+    const { owner } = this.#columns;
+    const { source } = this.#versions;
+    const readers = new Map<number, number[]>();
+    for (let row = 0; row < source.length; row++)
+      if (source[row]! >= 0) addTo(readers, source[row]!, owner[row]!);
+    const segmentFrom = (firstRow: number): Segment => {
+      let lastRow = firstRow;
+      while (this.#overwriters.has(lastRow))
+        lastRow = this.#lastWrite(this.#overwriters.get(lastRow)![0]!, lastRow);
+      const [first, last] = [owner[firstRow]!, owner[lastRow]!];
+      return { first, firstRow, last, lastRow, readers: readers.get(lastRow) ?? [] };
+    };
+    return this.openKeys.map((k) => this.#roots[k]!.map(segmentFrom));
   }
 
   /** The last row in which transaction `t` wrote the key of `sameKeyRow`. */
@@ -163,14 +152,14 @@ class RegisterAnalysis implements RegisterDependencies {
     const t = owner[row]!;
     const previous = previousRow[row]!;
     const read = value[row] ?? null;
-    const what = `${formatValue(keys[key[row]!])} as ${formatValue(read)}`;
+    const what = () => `${formatValue(keys[key[row]!])} as ${formatValue(read)}`;
     if (previous >= 0 && (value[previous] ?? null) !== read) {
       const done = writes[previous] === 1 ? 'had written' : 'had read';
       anomalyLog.add({
         name: 'internal',
         transactions: [t],
         argument: (name) => [
-          `${name(t)} read ${what}, although it ${done} ${formatValue(value[previous] ?? null)} before.`,
+          `${name(t)} read ${what()}, although it ${done} ${formatValue(value[previous] ?? null)} before.`,
         ],
       });
     }
@@ -179,7 +168,7 @@ class RegisterAnalysis implements RegisterDependencies {
         anomalyLog.add({
           name: 'future-read',
           transactions: [t],
-          argument: (name) => [`${name(t)} read ${what} and wrote that only afterwards.`],
+          argument: (name) => [`${name(t)} read ${what()} and wrote that only afterwards.`],
         });
   }
 

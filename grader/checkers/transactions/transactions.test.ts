@@ -30,10 +30,11 @@ describe.each(['append', 'w'] as const)('random histories of %s', (write) => {
     for (let seed = 1; seed <= HISTORIES; seed++)
       for (const outcome of compare(seed, write)) tally.set(outcome, (tally.get(outcome) ?? 0) + 1);
     const share = (outcome: string) => (tally.get(outcome) ?? 0) / HISTORIES;
+    // Every level that brute force knows is decided.
+    expect([...tally.keys()].filter((outcome) => outcome.endsWith('undecided'))).toEqual([]);
     for (const level of ['strict-serializable', 'serializable', 'snapshot-isolation']) {
       expect(share(`${level} ok`)).toBeGreaterThan(0.2);
       expect(share(`${level} violated`)).toBeGreaterThan(0.1);
-      expect(share(`${level} undecided`)).toBeLessThan(0.02);
     }
   });
 });

@@ -1,57 +1,242 @@
 /**
- * Completes the version order where reads leave it open, in one plausible way. If the history
- * satisfies snapshot isolation in that order, the level is proven. If not, another order might
- * still work.
+ * Searches for the version order that reads leave open: that of blind writes, or of appends that
+ * nobody read. The problem is NP-complete (Papadimitriou 1979), but nearly all of its choices are
+ * forced or harmless, so the search takes about linear time on recorded histories.
+ *
+ * It keeps one schedule that respects all known dependencies, at first that of the return times.
+ * Wherever two segments of a key overlap in it, it orders them, which adds arcs to the graph. An
+ * order is forced if the opposite one would close a cycle. If both would, the latest choice on
+ * those cycles is reversed, and unrelated ones stay (dynamic backtracking: Ginsberg 1993). A
+ * schedule without overlaps proves the level, and a conflict that rests on no choice refutes it.
+ *
+ * Under snapshot isolation a transaction is two nodes, its start and its commit.
  */
-import type { Columns } from './columns.ts';
+import type { Segment } from './anomaly-log.ts';
+import type { TransactionHistory } from './columns.ts';
 import { CLIENT_EDGES, DATA } from './cycles.ts';
-import { components, type Edges, graphOf, RW, WW, withoutAdjacentRw } from './graph.ts';
+import { Edges, graphOf, LINK, RW, WW } from './graph.ts';
 import type { ClientOrder } from './levels.ts';
-import type { ListDependencies } from './list-append.ts';
-import type { RegisterDependencies } from './rw-register.ts';
+import { type Arc, OrderedGraph } from './ordered-graph.ts';
 
-/** Whether there is no cycle that snapshot isolation forbids. */
-export function satisfiesSnapshotIsolation(edges: Edges, order: ClientOrder): boolean {
-  const mask = DATA | CLIENT_EDGES[order];
-  return components(withoutAdjacentRw(graphOf(edges), mask), mask).cyclic === 0;
+/** A step is this many visits of arcs and nodes, which take about as long as in other searches. */
+const WORK_PER_STEP = 50;
+
+export interface VersionOrderQuery {
+  readonly history: TransactionHistory;
+  /** The known dependencies. They must have no cycle that the level forbids. */
+  readonly edges: Edges;
+  /** For each key whose version order is open, its segments. */
+  readonly segments: readonly (readonly Segment[])[];
+  readonly isolation: 'snapshot' | 'serial';
+  readonly order: ClientOrder;
+  readonly stepsMax: number;
 }
 
-/** Maps a transaction to a rank that decreases along the edges that snapshot isolation respects. */
-function ranks(edges: Edges, order: ClientOrder): (transaction: number) => number {
-  const mask = DATA | CLIENT_EDGES[order];
-  const { of } = components(withoutAdjacentRw(graphOf(edges), mask), mask);
-  return (t) => of[2 * t]!;
+/** That one segment precedes another. */
+export interface Ordering {
+  readonly earlier: Segment;
+  readonly later: Segment;
+  /** The cycle that the opposite order would close, if a single one rules it out. */
+  readonly otherwise?: readonly Dependency[];
 }
 
-/** Adds ww edges between unread appends, in an order consistent with the other edges. */
-export function withListsOrdered(lists: ListDependencies, edges: Edges, order: ClientOrder): Edges {
-  const rank = ranks(edges, order);
-  const more = edges.copy();
-  for (const writers of lists.unordered.values()) {
-    const ordered = writers.toSorted((a, b) => rank(b) - rank(a));
-    for (let i = 1; i < ordered.length; i++) more.add(ordered[i - 1]!, ordered[i]!, WW);
+/** One transaction of a cycle, and its edge to the next. */
+export interface Dependency {
+  readonly from: number;
+  readonly kind: number;
+  /** What the edge follows from, unless the reads show it. */
+  readonly ordering?: Ordering;
+}
+
+export type VersionOrderResult =
+  | { readonly type: 'found' }
+  | { readonly type: 'limit' }
+  /** The first edge of the cycle follows from an ordering. */
+  | { readonly type: 'conflict'; readonly cycle: readonly Dependency[] };
+
+interface Assignment extends Ordering {
+  /** Groups of arcs with one target: the ww edge, then the rw edges. */
+  readonly arcs: readonly (readonly Arc<Assignment>[])[];
+  otherwise?: readonly Dependency[];
+  /** The choices that it rests on. A choice rests on itself. */
+  choices: ReadonlySet<Choice>;
+}
+
+interface Choice {
+  readonly number: number;
+  readonly assignment: Assignment;
+  /** The assignments that rest on this choice. */
+  readonly dependents: Assignment[];
+}
+
+type Cycle = readonly Arc<Assignment>[];
+
+export function searchVersionOrder(query: VersionOrderQuery): VersionOrderResult {
+  return new VersionOrderSearch(query).run();
+}
+
+class VersionOrderSearch {
+  readonly #query: VersionOrderQuery;
+  /** The nodes of each transaction: 2 under snapshot isolation, otherwise 1. */
+  readonly #width: number;
+  readonly #graph: OrderedGraph<Assignment>;
+  #choiceCount = 0;
+
+  constructor(query: VersionOrderQuery) {
+    const { history, isolation } = query;
+    this.#query = query;
+    this.#width = isolation === 'snapshot' ? 2 : 1;
+    const byReturn = [...history.keys()]
+      .filter((t) => history[t]!.outcome === 'ok')
+      .sort((a, b) => history[a]!.returnAt - history[b]!.returnAt);
+    this.#graph = new OrderedGraph(
+      graphOf(this.#reversedEdges()),
+      byReturn.map((t) => this.#commit(t)),
+    );
   }
-  return more;
-}
 
-/** Orders the version trees of each key by their roots, and adds the resulting ww and rw edges. */
-export function withRegistersOrdered(
-  { owner }: Columns,
-  registers: RegisterDependencies,
-  edges: Edges,
-  order: ClientOrder,
-): Edges {
-  const rank = ranks(edges, order);
-  const more = edges.copy();
-  for (const [k, trees] of registers.trees) {
-    const versions = trees.toSorted((a, b) => rank(owner[b[0]!]!) - rank(owner[a[0]!]!)).flat();
-    const indices = new Map(versions.map((row, i) => [row, i]));
-    for (let i = 1; i < versions.length; i++)
-      more.add(owner[versions[i - 1]!]!, owner[versions[i]!]!, WW);
-    for (const [reader, version] of registers.readersOf(k)) {
-      const next = versions[(indices.get(version) ?? -1) + 1];
-      if (next !== undefined && owner[next] !== reader) more.add(reader, owner[next]!, RW);
+  run(): VersionOrderResult {
+    for (let overlaps = this.#overlaps(); overlaps.length > 0; overlaps = this.#overlaps()) {
+      for (const [a, b] of overlaps) {
+        if (this.#isAtLimit()) return { type: 'limit' };
+        const result = this.#separate(a, b);
+        if (result !== undefined) return result;
+      }
     }
+    return { type: 'found' };
   }
-  return more;
+
+  #isAtLimit(): boolean {
+    return this.#graph.work >= this.#query.stepsMax * WORK_PER_STEP;
+  }
+
+  #start(transaction: number): number {
+    return transaction * this.#width;
+  }
+
+  #commit(transaction: number): number {
+    return transaction * this.#width + this.#width - 1;
+  }
+
+  /** An rw edge leads from a start to a commit, and every other from a commit to a start. */
+  #reversedEdges(): Edges {
+    const { edges, order, isolation } = this.#query;
+    const mask = DATA | CLIENT_EDGES[order];
+    const isSplit = isolation === 'snapshot';
+    const reversed = new Edges(
+      edges.nodes * this.#width,
+      (edges.length + edges.nodes) * this.#width,
+    );
+    for (let e = 0; e < edges.length; e++) {
+      const [from, to, kind] = [edges.from[e]!, edges.to[e]!, edges.kind[e]!];
+      if ((kind & mask) === 0) continue;
+      if (kind === RW) reversed.add(this.#commit(to), this.#start(from), kind);
+      else if (kind !== LINK) reversed.add(this.#start(to), this.#commit(from), kind);
+      else {
+        // A link continues whichever edge has entered its auxiliary node.
+        reversed.add(this.#start(to), this.#start(from), kind);
+        if (isSplit) reversed.add(this.#commit(to), this.#commit(from), kind);
+      }
+    }
+    for (let t = 0; isSplit && t < edges.transactionCount; t++)
+      reversed.add(this.#commit(t), this.#start(t), LINK);
+    return reversed;
+  }
+
+  /** The neighbouring segments that overlap in the schedule, earliest first. */
+  #overlaps(): [Segment, Segment][] {
+    const placeOf = ({ first }: Segment) => this.#graph.position[this.#commit(first)]!;
+    const overlaps: [Segment, Segment][] = [];
+    for (const segments of this.#query.segments) {
+      const sorted = segments.toSorted((a, b) => placeOf(a) - placeOf(b));
+      for (let i = 1; i < sorted.length; i++)
+        if (this.#overlapOf(sorted[i - 1]!, sorted[i]!) > 0)
+          overlaps.push([sorted[i - 1]!, sorted[i]!]);
+      this.#graph.work += sorted.length;
+    }
+    return overlaps.sort(([a], [b]) => placeOf(a) - placeOf(b));
+  }
+
+  /** How far the schedule is from having `earlier` before `later`; at most 0 if it has. */
+  #overlapOf(earlier: Segment, later: Segment): number {
+    const { position } = this.#graph;
+    let overlap = position[this.#commit(earlier.last)]! - position[this.#start(later.first)]!;
+    const overwrite = position[this.#commit(later.first)]!;
+    for (const reader of earlier.readers)
+      overlap = Math.max(overlap, position[this.#start(reader)]! - overwrite);
+    return overlap;
+  }
+
+  /** Orders two segments. Returns a result if that ends the search. */
+  #separate(a: Segment, b: Segment): VersionOrderResult | undefined {
+    const [forward, backward] = [this.#overlapOf(a, b), this.#overlapOf(b, a)];
+    if (Math.min(forward, backward) <= 0) return undefined;
+    const nearer = forward <= backward ? this.#assignment(a, b) : this.#assignment(b, a);
+    const farther = this.#opposite(nearer);
+    const [againstNearer, againstFarther] = [this.#cycleOf(nearer), this.#cycleOf(farther)];
+    // Of two cycles, one that the writes close by themselves is the plainer premise of a proof.
+    if (againstNearer && (!againstFarther || againstNearer[0]!.kind === WW))
+      return this.#force(farther, againstNearer);
+    if (againstFarther) return this.#force(nearer, againstFarther);
+    nearer.choices = new Set([{ number: ++this.#choiceCount, assignment: nearer, dependents: [] }]);
+    this.#assign(nearer);
+    return undefined;
+  }
+
+  /** Makes an assignment whose opposite closes a cycle, and backtracks if it closes one as well. */
+  #force(first: Assignment, againstOpposite: Cycle): VersionOrderResult | undefined {
+    first.choices = choicesOn(againstOpposite);
+    first.otherwise = this.#dependenciesOf(againstOpposite);
+    let assignment = first;
+    for (let cycle = this.#cycleOf(first); cycle; cycle = this.#cycleOf(assignment)) {
+      const choices = choicesOn(cycle);
+      if (choices.size === 0) return { type: 'conflict', cycle: this.#dependenciesOf(cycle) };
+      if (this.#isAtLimit()) return { type: 'limit' };
+      const latest = [...choices].reduce((a, b) => (a.number > b.number ? a : b));
+      for (const { arcs } of latest.dependents) this.#graph.remove(arcs.flat());
+      choices.delete(latest);
+      assignment = this.#opposite(latest.assignment);
+      assignment.choices = choices;
+    }
+    this.#assign(assignment);
+    return undefined;
+  }
+
+  #assignment(earlier: Segment, later: Segment): Assignment {
+    const arcs: Arc<Assignment>[][] = [];
+    const label: Assignment = { earlier, later, arcs, choices: new Set() };
+    const overwrite = this.#commit(later.first);
+    arcs.push(
+      [{ from: this.#commit(earlier.last), to: this.#start(later.first), kind: WW, label }],
+      earlier.readers.map((t) => ({ from: this.#start(t), to: overwrite, kind: RW, label })),
+    );
+    return label;
+  }
+
+  #opposite({ earlier, later }: Assignment): Assignment {
+    return this.#assignment(later, earlier);
+  }
+
+  #cycleOf({ arcs: [ww = [], rw = []] }: Assignment): Cycle | undefined {
+    return this.#graph.cycleThrough(ww) ?? this.#graph.cycleThrough(rw);
+  }
+
+  #assign(assignment: Assignment): void {
+    for (const group of assignment.arcs) this.#graph.add(group);
+    for (const { dependents } of assignment.choices) dependents.push(assignment);
+    this.#graph.work += assignment.choices.size;
+  }
+
+  #dependenciesOf(cycle: Cycle): Dependency[] {
+    return cycle
+      .filter(({ kind }) => kind !== LINK)
+      .map(({ from, kind, label }) => ({
+        from: Math.floor(from / this.#width),
+        kind,
+        ordering: label,
+      }));
+  }
 }
+
+const choicesOn = (cycle: Cycle) =>
+  new Set(cycle.flatMap(({ label }) => [...(label?.choices ?? [])]));

@@ -5,7 +5,8 @@
  * the graph is acyclic, so the verdict is exact and a short cycle is the proof. The time is linear,
  * except in the number of sessions.
  */
-import { formatValue, locationOf, type TransactionHistory } from '../transactions/columns.ts';
+import { locationOf } from '../history.ts';
+import { formatValue, type TransactionHistory } from '../transactions/columns.ts';
 import {
   ALL,
   components,

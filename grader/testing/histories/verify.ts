@@ -4,20 +4,20 @@
  */
 import { byCall, type History, type Operation } from '../../checkers/history.ts';
 import {
+  type CheckOptions,
   checkLinearizability,
   type LinearizabilityResult,
   partition,
 } from '../../checkers/linearizability/check.ts';
-import type { SearchLimits } from '../../checkers/linearizability/search.ts';
 import type { Model } from '../../checkers/models.ts';
 
 /** The checker's verdict. @throws {Error} if it is `ok` and the witness does not prove that */
 export function verifiedVerdict<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
-  limits?: SearchLimits,
+  options?: CheckOptions<Input, Output>,
 ): LinearizabilityResult['verdict'] {
-  const result = checkLinearizability(model, history, limits);
+  const result = checkLinearizability(model, history, options);
   const problem = result.verdict === 'ok' ? whyWitnessInvalid(model, history, result) : undefined;
   if (problem) throw new Error(`the witness is invalid: ${problem}`);
   return result.verdict;

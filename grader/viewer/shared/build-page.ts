@@ -9,7 +9,7 @@ import { ROOT } from '../../os/root.ts';
 
 export interface PageParts {
   /** The folder below `grader/viewer/`. */
-  readonly viewer: 'run' | 'tla';
+  readonly viewer: 'run' | 'tla' | 'history';
   readonly title: string;
   /** Shown if JavaScript is disabled. */
   readonly noscript: string;

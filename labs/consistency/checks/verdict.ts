@@ -125,6 +125,7 @@ function checkBySearch(
   operations: readonly CompletedOperation[],
   consistency: 'linearizable' | 'sequential',
 ): Verdict {
+  if (!operations.some(({ answer }) => answer.outcome === 'ok')) return { type: 'no-proof' };
   const history = operations.map((operation) => ({
     ...spanOf(operation),
     input: operation.do,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shortenOperation } from './patterns.ts';
+import { shortenOperation } from './timeline.ts';
 
 test('a shortened operation keeps its verb, its key and the end of its value', () => {
   const shortened = shortenOperation(`put tulu=${'ab'.repeat(40)}z → ok`, 24);

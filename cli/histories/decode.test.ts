@@ -1,0 +1,32 @@
+import { Readable } from 'node:stream';
+import iconv from 'iconv-lite';
+import { expect, test } from 'vitest';
+import { decodeHistory } from './decode.ts';
+
+async function decode(bytes: Buffer, chunkBytes: number): Promise<string> {
+  const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, i) =>
+    bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes),
+  );
+  let text = '';
+  for await (const piece of decodeHistory(Readable.from(chunks))) text += piece;
+  return text;
+}
+
+const WESTERN = '{:value "café €"}\n'.repeat(300);
+const TEXT = `${WESTERN}{:value "😀😀 漢"}é`;
+
+test.each([
+  ['UTF-8', Buffer.from(TEXT), TEXT],
+  ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${TEXT}`), TEXT],
+  ['UTF-16', iconv.encode(TEXT, 'utf-16le', { addBOM: true }), TEXT],
+  ['big-endian UTF-16', iconv.encode(TEXT, 'utf-16be', { addBOM: true }), TEXT],
+  ['UTF-16 without a byte-order mark', iconv.encode(TEXT, 'utf-16le', { addBOM: false }), TEXT],
+  ['Windows-1252', iconv.encode(WESTERN, 'windows-1252'), WESTERN],
+])('%s is decoded wherever its chunks end', async (_, bytes, text) => {
+  for (const chunkBytes of [5, 7, 1e6]) expect(await decode(bytes, chunkBytes)).toBe(text);
+});
+
+test('binary files are rejected', async () => {
+  await expect(decode(Buffer.from('PK\u0003\u0004\0\0\0\u0001'), 9)).rejects.toThrow('zip archive');
+  await expect(decode(Buffer.from([1, 2, 3, 0, 9, 9, 9, 9]), 9)).rejects.toThrow('not a text file');
+});

@@ -1,0 +1,63 @@
+/** Decodes the bytes of a history as they are read, in any common encoding. */
+import { isUtf8 } from 'node:buffer';
+import iconv from 'iconv-lite';
+import { HistoryError } from '../../grader/checkers/formats/form.ts';
+import { detectUtf16 } from '../../grader/text/encoding.ts';
+
+/** This many bytes at the start tell the encoding, and whether the file is text at all. */
+const SAMPLE_BYTES = 4096;
+
+/** @throws {HistoryError} if the bytes are not text */
+export async function* decodeHistory(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  let decoder: Decoder | undefined;
+  let sample = Buffer.alloc(0);
+  const start = () => {
+    const utf16 = detectUtf16(sample);
+    decoder = utf16 === undefined ? utf8OrCodePage() : iconv.getDecoder(utf16);
+    const text = decoder.write(sample).replace(/^\ufeff/, '');
+    if (!text.slice(0, SAMPLE_BYTES).includes('\0')) return text;
+    const isZip = sample.toString('latin1', 0, 4) === 'PK\u0003\u0004';
+    throw new HistoryError(
+      1,
+      isZip ? 'it is a zip archive: unpack it first' : 'it is not a text file',
+    );
+  };
+  for await (const chunk of chunks) {
+    if (decoder !== undefined) yield decoder.write(chunk);
+    else {
+      sample = Buffer.concat([sample, chunk]);
+      if (sample.length >= SAMPLE_BYTES) yield start();
+    }
+  }
+  if (decoder === undefined) yield start();
+  yield decoder?.end() ?? '';
+}
+
+interface Decoder {
+  write(bytes: Buffer): string;
+  end(): string | undefined;
+}
+
+/**
+ * Decodes UTF-8, up to the first bytes that are none. Any code page will do for the rest, as
+ * verdicts only compare strings.
+ */
+function utf8OrCodePage(): Decoder {
+  let isCodePage = false;
+  let held: Buffer = Buffer.alloc(0);
+  const decode = (bytes: Buffer) => {
+    isCodePage ||= !isUtf8(bytes);
+    return isCodePage ? iconv.decode(bytes, 'windows-1252') : bytes.toString();
+  };
+  return {
+    write(chunk) {
+      const bytes = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
+      // The last character may lack up to three of its bytes.
+      const tail = bytes.subarray(-3);
+      const lead = tail.findLastIndex((byte) => byte >= 0xc0);
+      held = tail.subarray(lead === -1 ? tail.length : lead);
+      return decode(bytes.subarray(0, bytes.length - held.length));
+    },
+    end: () => decode(held),
+  };
+}

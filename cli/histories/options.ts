@@ -1,0 +1,80 @@
+/** Validates the options of `lab check-history` before a file is read, and makes a claim of them. */
+import {
+  type Claim,
+  isOneOf,
+  levelsOf,
+  MODEL_NAMES,
+  MODELS_WITH_INITIAL,
+} from '../../grader/checkers/claim.ts';
+import { readEdnForm } from '../../grader/checkers/formats/edn.ts';
+import { UsageError } from '../terminal/errors.ts';
+import type { CheckHistoryOptions } from './request.ts';
+
+/** The initial states of the models that do not accept --initial. */
+const FIXED_INITIAL_STATES: Readonly<Record<string, string>> = {
+  mutex: 'a lock begins free',
+  counter: 'a counter begins at 0',
+  set: 'a set begins empty',
+  queue: 'a queue begins empty',
+  'list-append': 'a list begins empty',
+  bank: 'a bank has a --total',
+  'set-full': 'a set begins empty',
+  comments: 'a set begins empty',
+};
+
+/** Other tools' names for our levels. */
+const ALIASES: Readonly<Record<string, string>> = { 'strong-serializable': 'strict-serializable' };
+
+const isPath = (model: string) => /[/\\]|\.[cm]?[jt]s$/.test(model);
+
+/** @throws {UsageError} */
+export async function claimOf(options: CheckHistoryOptions): Promise<Claim> {
+  const { model: name, initial, total, allowNegative, steps: stepsMax, width } = options;
+  if (!isOneOf(MODEL_NAMES, name) && !isPath(name)) {
+    const what = `there is no model ${JSON.stringify(name)}`;
+    const todo = 'give one of these, or the path of your own, such as ./account.ts';
+    throw new UsageError({ what, value: name, allowed: MODEL_NAMES, todo });
+  }
+  if (initial !== undefined && !isOneOf(MODELS_WITH_INITIAL, name)) {
+    const why = FIXED_INITIAL_STATES[name] ?? 'your model has an initial state of its own';
+    const what = `--initial is for ${MODELS_WITH_INITIAL.join(', ')}: ${why}`;
+    throw new UsageError({ what, todo: 'leave --initial out, or give another --model' });
+  }
+  if (name !== 'bank' && (total !== undefined || allowNegative)) {
+    const what = `${allowNegative ? '--allow-negative' : '--total'} is for --model bank`;
+    throw new UsageError({ what, todo: 'leave it out, or give that model' });
+  }
+  const consistency = levelOf(options);
+  const model = isPath(name) ? await (await import('./own-model.ts')).loadOwnModel(name) : name;
+  const given = {
+    initial: initial === undefined ? undefined : parseInitial(initial),
+    allowNegative: allowNegative || undefined,
+  };
+  // The checks above have tied each field to its model.
+  return { model, consistency, total, stepsMax, width, ...given } as Claim;
+}
+
+function levelOf({ model, consistency }: CheckHistoryOptions): string | undefined {
+  if (consistency === undefined) return undefined;
+  const allowed = levelsOf(model);
+  const level = ALIASES[consistency] ?? consistency;
+  if (allowed.includes(level)) return level;
+  const what = `this model is not judged by consistency ${JSON.stringify(consistency)}`;
+  const todo =
+    allowed.length === 0
+      ? 'leave --consistency out, or give another --model'
+      : 'give one of these as --consistency, or another --model';
+  throw new UsageError({ what, value: consistency, allowed, todo });
+}
+
+/** Parses --initial like a value in a history: `nil`, a number, a string, or any EDN or JSON. */
+function parseInitial(text: string): unknown {
+  if (text === 'null') return null;
+  try {
+    if (text.startsWith('{"')) return JSON.parse(text);
+    const { value, rest } = readEdnForm(text);
+    return rest.trim() === '' ? value : text;
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,34 @@
+/** Loads the model that `--model ./account.ts` names: the default export of that module. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { ObjectClaim } from '../../grader/checkers/claim.ts';
+import { compileModule, importCompiled } from '../../grader/lab/compile-module.ts';
+import { LabLoadError } from '../../grader/lab/load-error.ts';
+import { UsageError } from '../terminal/errors.ts';
+
+type OwnModel = ObjectClaim<unknown, unknown, unknown>['model'];
+
+/** The checkers validate its members. @throws {UsageError} */
+export async function loadOwnModel(file: string): Promise<OwnModel> {
+  if (!existsSync(file)) {
+    const what = `the model ${JSON.stringify(file)} does not exist`;
+    throw new UsageError({
+      what,
+      todo: 'give the path of a module, or the name of a built-in model',
+    });
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'faultlab-model-'));
+  try {
+    const compiled = await compileModule(process.cwd(), resolve(file));
+    const model = await importCompiled(compiled, join(folder, 'model.mjs'));
+    if (typeof model === 'object' && model !== null) return model as OwnModel;
+    const what = `${file} has no model as its default export`;
+    throw new UsageError({ what, todo: 'write: export default defineModel({ initial, step })' });
+  } catch (error) {
+    if (!(error instanceof LabLoadError)) throw error;
+    throw new UsageError({ what: error.message, todo: 'fix the model' });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

@@ -1,0 +1,82 @@
+/** Reads a history from a file or from standard input as a stream, gzipped or not. */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { pipeline, Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createGunzip } from 'node:zlib';
+import { HistoryError } from '../../grader/checkers/formats/form.ts';
+import type { HistoryReader } from '../../grader/checkers/formats/read.ts';
+import { UsageError } from '../terminal/errors.ts';
+import { decodeHistory } from './decode.ts';
+import { STANDARD_INPUT } from './request.ts';
+
+const CHUNK_BYTES = 1 << 16;
+const RETRY_MS = 5;
+
+/** @throws {HistoryError | UsageError} */
+export async function readInto(
+  reader: HistoryReader,
+  file: string,
+  onProgress: (text: string) => void,
+): Promise<void> {
+  for await (const text of decodeHistory(unpacked(chunksOf(file, onProgress)))) reader.push(text);
+}
+
+async function* chunksOf(file: string, onProgress: (text: string) => void): AsyncGenerator<Buffer> {
+  const megabytes = (bytes: number) => Math.floor(bytes / 1e6);
+  let descriptor = 0;
+  try {
+    if (file !== STANDARD_INPUT) descriptor = openSync(file, 'r');
+    const total = megabytes(fstatSync(descriptor).size);
+    let readBytes = 0;
+    for (let chunk = await next(descriptor); chunk.length > 0; chunk = await next(descriptor)) {
+      const before = megabytes(readBytes);
+      readBytes += chunk.length;
+      if (megabytes(readBytes) > before)
+        onProgress(`reading: ${megabytes(readBytes)}${total > 0 ? ` of ${total}` : ''} MB`);
+      yield chunk;
+    }
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const what = code === 'ENOENT' ? 'does not exist' : `cannot be read: ${message}`;
+    const todo = 'give the file of a history';
+    throw new UsageError({ what: `${JSON.stringify(file)} ${what}`, todo });
+  } finally {
+    if (descriptor !== 0) closeSync(descriptor);
+  }
+}
+
+/** Node makes a piped standard input non-blocking, so an empty pipe is an error to wait out. */
+async function next(descriptor: number): Promise<Buffer> {
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+  for (;;) {
+    try {
+      return buffer.subarray(0, readSync(descriptor, buffer));
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      // Windows ends a pipe with an error.
+      if (code === 'EOF') return buffer.subarray(0, 0);
+      if (code !== 'EAGAIN') throw error;
+      await sleep(RETRY_MS);
+    }
+  }
+}
+
+async function* unpacked(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
+  const { value: first, done } = await chunks.next();
+  if (done) return;
+  async function* all() {
+    yield first;
+    yield* chunks;
+  }
+  try {
+    const isGzip = first[0] === 0x1f && first[1] === 0x8b;
+    // An error of the pipeline also ends the loop over its last stream.
+    yield* isGzip ? pipeline(Readable.from(all()), createGunzip(), () => {}) : all();
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    const what = `it is packed with gzip, but cannot be unpacked: ${(error as Error).message}`;
+    throw new HistoryError(1, what, 'give the whole file');
+  } finally {
+    await chunks.return(undefined);
+  }
+}

@@ -1,0 +1,121 @@
+/** What can be claimed about a history, and the validation of a claim. */
+import type { ModelDefinition, NondeterministicModel } from './define-model.ts';
+import type { BankOptions } from './invariants/bank.ts';
+import type { JudgeOptions } from './judgement.ts';
+import { LEVELS, type Level } from './transactions/levels.ts';
+import { badField } from './validate.ts';
+import { quote } from './value.ts';
+import { WEAK_MODELS, type WeakModel } from './weak/models.ts';
+
+export const OBJECT_MODELS = ['kv', 'register', 'cas', 'mutex', 'counter', 'set', 'queue'] as const;
+export const TRANSACTION_MODELS = ['list-append', 'rw-register'] as const;
+export const INVARIANT_MODELS = ['bank', 'set-full', 'comments'] as const;
+export const MODEL_NAMES = [...OBJECT_MODELS, ...TRANSACTION_MODELS, ...INVARIANT_MODELS] as const;
+export type ModelName = (typeof MODEL_NAMES)[number];
+
+export const OBJECT_LEVELS = ['linearizable', 'sequential'] as const;
+/** Strongest first. */
+export const TRANSACTION_LEVELS: readonly (Level | WeakModel)[] = [
+  ...LEVELS.toReversed(),
+  ...(Object.keys(WEAK_MODELS) as WeakModel[]),
+];
+export const MODELS_WITH_INITIAL: readonly ModelName[] = ['kv', 'register', 'cas', 'rw-register'];
+
+/** That the operations on single objects follow a model. */
+export interface ObjectClaim<State, Input, Output> extends JudgeOptions {
+  readonly model:
+    | ModelDefinition<State, Input, Output>
+    | NondeterministicModel<State, Input, Output>;
+  /** @default 'linearizable' */
+  readonly consistency?: (typeof OBJECT_LEVELS)[number];
+}
+
+/** The same for a built-in model, by the name that it has on the command line. */
+export interface NamedClaim extends JudgeOptions {
+  readonly model: (typeof OBJECT_MODELS)[number];
+  /** @default 'linearizable' */
+  readonly consistency?: (typeof OBJECT_LEVELS)[number];
+  /** The first value of a register or key. @default null */
+  readonly initial?: unknown;
+}
+
+export interface TransactionClaim extends JudgeOptions {
+  readonly model: (typeof TRANSACTION_MODELS)[number];
+  /** @default 'strict-serializable' */
+  readonly consistency?: Level | WeakModel;
+  /** The initial value of a register. No transaction may write it. @default null */
+  readonly initial?: unknown;
+  /**
+   * Only these levels may be reported as holding. A history without call times, for example, proves
+   * nothing about real time.
+   *
+   * @default all levels
+   */
+  readonly provable?: readonly (Level | WeakModel)[];
+  /** Shows every step of a transaction in a proof, as far as twelve lines allow. */
+  readonly whole?: boolean;
+}
+
+/** That the reads of one of Jepsen's workloads keep its invariant. */
+export interface InvariantClaim extends JudgeOptions, BankOptions {
+  readonly model: (typeof INVARIANT_MODELS)[number];
+}
+
+export type Claim =
+  | ObjectClaim<unknown, unknown, unknown>
+  | NamedClaim
+  | TransactionClaim
+  | InvariantClaim;
+
+export const isOneOf = <Name>(names: readonly Name[], value: unknown): value is Name =>
+  names.some((name) => name === value);
+
+export const isTransactionClaim = (claim: Claim): claim is TransactionClaim =>
+  isOneOf(TRANSACTION_MODELS, claim.model);
+export const isInvariantClaim = (claim: Claim): claim is InvariantClaim =>
+  isOneOf(INVARIANT_MODELS, claim.model);
+export const isNamedClaim = (claim: Claim): claim is NamedClaim =>
+  isOneOf(OBJECT_MODELS, claim.model);
+
+/** The values of `consistency` for a model, the default first. An invariant has none. */
+export function levelsOf(model: unknown): readonly string[] {
+  if (isOneOf(INVARIANT_MODELS, model)) return [];
+  return isOneOf(TRANSACTION_MODELS, model) ? TRANSACTION_LEVELS : OBJECT_LEVELS;
+}
+
+const COMMON_FIELDS = ['model', 'consistency', 'stepsMax', 'width', 'showTime', 'onProgress'];
+
+function fieldsOf(model: unknown): readonly string[] {
+  return [
+    ...COMMON_FIELDS,
+    ...(isOneOf(MODELS_WITH_INITIAL, model) ? ['initial'] : []),
+    ...(isOneOf(TRANSACTION_MODELS, model) ? ['provable', 'whole'] : []),
+    ...(model === 'bank' ? ['total', 'allowNegative'] : []),
+  ];
+}
+
+/** A field that is misspelt or ignored would have another claim judged. @throws {TypeError} */
+export function requireClaim(claim: Claim): void {
+  const problem = problemWith(Object(claim));
+  if (problem !== undefined) throw new TypeError(`in the claim, ${problem}`);
+}
+
+function problemWith(claim: Readonly<Record<string, unknown>>): string | undefined {
+  const { model, consistency, stepsMax, total } = claim;
+  if (typeof model !== 'object' && !isOneOf(MODEL_NAMES, model))
+    return badField('model', model, `a model, or one of ${MODEL_NAMES.join(', ')}`);
+  const levels = levelsOf(model);
+  if (consistency !== undefined && !isOneOf(levels, consistency))
+    return badField('consistency', consistency, `${levels.join(', ') || 'none'} for this model`);
+  const fields = fieldsOf(model);
+  const stray = Object.keys(claim).find(
+    (name) => !fields.includes(name) && (claim[name] ?? null) !== null,
+  );
+  if (stray !== undefined)
+    return `${quote(stray)} has no meaning for this model; expected ${fields.join(', ')}`;
+  if (stepsMax !== undefined && !(typeof stepsMax === 'number' && stepsMax >= 0))
+    return badField('stepsMax', stepsMax, 'a number of at least 0');
+  if (total !== undefined && !Number.isSafeInteger(total))
+    return badField('total', total, 'a whole number');
+  return undefined;
+}

@@ -1,0 +1,167 @@
+/**
+ * Completes a model that a user has written, and guards it. The search relies on `step` being pure
+ * and on `undefined` meaning "illegal". A model that breaks either would get wrong verdicts without
+ * a word, so it gets an error instead.
+ */
+import type { Model } from './model.ts';
+import { isBuiltIn } from './shapes.ts';
+import { structuralKey } from './structure.ts';
+import { formatJson, quote } from './value.ts';
+
+/** A model that cannot be used. The message says which of its members is at fault. */
+export class ModelError extends Error {
+  override readonly name = 'ModelError';
+}
+
+type Named = 'name' | 'describe';
+
+/** A `Model` whose `name` and `describe` may be left out. */
+export interface ModelDefinition<State, Input, Output>
+  extends Omit<Model<State, Input, Output>, Named>,
+    Partial<Pick<Model<State, Input, Output>, Named>> {}
+
+/** A model in which an operation may lead to any of several states. */
+export interface NondeterministicModel<State, Input, Output>
+  extends Pick<
+    ModelDefinition<State, Input, Output>,
+    Named | 'initial' | 'key' | 'equals' | 'describeState'
+  > {
+  /** All states that may follow; none if `output` is illegal in `state`. Must be pure. */
+  nextStates(state: State, input: Input, output: Output | undefined): Iterable<State>;
+}
+
+type AnyModel = Model<unknown, unknown, unknown>;
+
+/** The models that `defineModel` has returned, which need no second guard. */
+const defined = new WeakSet<object>();
+
+/**
+ * Declares a model of one's own. With `nextStates`, a state of the result is the list of all states
+ * that are still possible. @throws {ModelError}
+ */
+export function defineModel<State, Input, Output>(
+  definition: ModelDefinition<State, Input, Output>,
+): Model<State, Input, Output>;
+export function defineModel<State, Input, Output>(
+  definition: NondeterministicModel<State, Input, Output>,
+): Model<readonly State[], Input, Output>;
+export function defineModel<State, Input, Output>(
+  definition: ModelDefinition<State, Input, Output> | NondeterministicModel<State, Input, Output>,
+): Model<unknown, Input, Output>;
+export function defineModel(definition: unknown): AnyModel {
+  const members = membersOf(definition);
+  if (isModel(definition) && (defined.has(definition) || isBuiltIn(definition))) return definition;
+  const { name = 'model', describe = describeByDefault, key, nextStates } = members;
+  const own = nextStates === undefined ? members : powerSetOf({ ...members, nextStates });
+  const model = {
+    ...own,
+    name,
+    describe,
+    key: key && guardKey(key),
+    step: guardStep(own.step!, own.initial),
+  };
+  defined.add(model);
+  return model;
+}
+
+const isModel = (value: unknown): value is AnyModel => typeof Object(value).describe === 'function';
+
+type Members = Partial<AnyModel & NondeterministicModel<unknown, unknown, unknown>> & {
+  readonly initial: unknown;
+};
+
+/** The members of an object or of an instance of a class, with the methods bound to it. */
+function membersOf(definition: unknown): Members {
+  if (typeof definition !== 'object' || definition === null)
+    throw new ModelError(`the model is ${quote(definition)}; expected { initial, step }`);
+  const members: Record<string, unknown> & Members = { initial: undefined };
+  for (let from = definition; from && from !== Object.prototype; from = Object.getPrototypeOf(from))
+    for (const name of Object.getOwnPropertyNames(from)) {
+      const member = Reflect.get(definition, name);
+      members[name] = typeof member === 'function' ? member.bind(definition) : member;
+    }
+  if (members.initial === undefined)
+    throw new ModelError('the model has no "initial"; expected its first state, such as 0 or null');
+  if ([members.step, members.nextStates].filter((f) => typeof f === 'function').length !== 1)
+    throw new ModelError('the model must have one function of "step" and "nextStates"');
+  return members;
+}
+
+/** As in `withdraw amount=5 → true`. */
+function describeByDefault(input: unknown, output: unknown): string {
+  const { kind, ...rest } = Object(input);
+  const details = Object.entries(rest)
+    .filter(([, value]) => value !== undefined && value !== null)
+    .map(([name, value]) => `${name}=${formatJson(value)}`);
+  const call = typeof kind === 'string' ? [kind, ...details].join(' ') : formatJson(input);
+  return `${call} → ${output === undefined ? '?' : formatJson(output)}`;
+}
+
+/** The subset construction, which makes a model deterministic. */
+function powerSetOf(
+  model: NondeterministicModel<unknown, unknown, unknown>,
+): Omit<Model<readonly unknown[], unknown, unknown>, Named> {
+  const { equals, describeState = (state) => formatJson(state) } = model;
+  const distinct = (states: readonly unknown[]) => {
+    if (equals) return states.filter((a, i) => states.findIndex((b) => equals(a, b)) === i);
+    const byKey = new Map(states.map((state) => [structuralKey(state), state]));
+    return [...byKey.keys()].sort().map((key) => byKey.get(key));
+  };
+  return {
+    initial: [model.initial],
+    step(states, input, output) {
+      const next = states.flatMap((state) => {
+        const possible = model.nextStates(state, input, output);
+        if (typeof possible === 'object' && Symbol.iterator in Object(possible))
+          return [...possible];
+        throw new ModelError(
+          `"nextStates" returned ${quote(possible)} for ${quote(input)}; expected an array of states`,
+        );
+      });
+      return next.length === 0 ? undefined : distinct(next);
+    },
+    equals:
+      equals &&
+      ((a, b) => a.length === b.length && a.every((one) => b.some((other) => equals(one, other)))),
+    describeState: (states) => states.map(describeState).join(' or '),
+  };
+}
+
+function guardKey(keyOf: (input: unknown) => unknown) {
+  return (input: unknown): string => {
+    const key = keyOf(input) ?? '';
+    if (typeof key !== 'object' && typeof key !== 'function') return String(key);
+    throw new ModelError(`"key" returned ${quote(key)} for ${quote(input)}; expected a string`);
+  };
+}
+
+/** Looking for a mutation doubles the cost of a step, so later steps are only sampled. */
+const STEPS_ALWAYS_WATCHED = 2000;
+const WATCH_EVERY_STEPS = 32;
+
+function guardStep(step: AnyModel['step'], initial: unknown): AnyModel['step'] {
+  const mayBeBoolean = initial === null || typeof initial === 'boolean';
+  let steps = 0;
+  return (state, input, output) => {
+    const isWatched = ++steps <= STEPS_ALWAYS_WATCHED || steps % WATCH_EVERY_STEPS === 0;
+    const before = isWatched ? structuralKey(state) : undefined;
+    const refuse = (what: string, advice: string, cause?: unknown): never => {
+      const answer = output === undefined ? 'undefined (no answer)' : quote(output);
+      const call = `the input ${quote(input)} and the output ${answer}`;
+      throw new ModelError(`the model ${what} for ${call}; ${advice}`, { cause });
+    };
+    let next: unknown;
+    try {
+      next = step(state, input, output);
+    } catch (error) {
+      if (error instanceof ModelError) throw error;
+      refuse('threw', `the error is ${error}`, error);
+    }
+    if (isWatched && structuralKey(state) !== before)
+      refuse('changed the state that it was given', 'return a changed copy instead');
+    if (next instanceof Promise) refuse('returned a promise', 'a step must not be async');
+    if (typeof next === 'boolean' && !mayBeBoolean)
+      refuse(`returned ${next}`, 'return the next state, or undefined if the output is illegal');
+    return next;
+  };
+}

@@ -1,0 +1,44 @@
+/**
+ * Expands Jepsen's `drain`, which dequeues until a queue is empty, into those dequeues. If nothing
+ * else runs on the queue meanwhile, they share its time in their order. Otherwise each may take
+ * effect at any time during the drain: their true times are unknown, and a guess could blame a
+ * correct queue.
+ */
+import { canonicalJson, quote } from '../value.ts';
+import { HistoryError } from './form.ts';
+import type { RawOperation } from './recording.ts';
+
+/** @throws {HistoryError} */
+export function expandDrains(history: readonly RawOperation[]): readonly RawOperation[] {
+  return history.flatMap((operation) => {
+    if (operation.f !== 'drain') return operation;
+    const key = canonicalJson(operation.key);
+    const others = history.filter(
+      (other) =>
+        other !== operation && other.outcome !== 'fail' && canonicalJson(other.key) === key,
+    );
+    if (operation.outcome === 'ok') return dequeuesOf(operation, others);
+    // Without an answer, it may have taken every value that is not known to have come out.
+    const count = (f: string) =>
+      others.filter((other) => other.f === f && isWithValue(other)).length;
+    const length = operation.outcome === 'unknown' ? count('enqueue') - count('dequeue') : 0;
+    return Array.from({ length }, () => ({ ...operation, f: 'dequeue' }));
+  });
+}
+
+const isWithValue = ({ f, outcome, answered }: RawOperation) =>
+  f === 'enqueue' || (outcome === 'ok' && answered !== null);
+
+function dequeuesOf(drain: RawOperation, others: readonly RawOperation[]): RawOperation[] {
+  const { line, answered, callAt, returnAt } = drain;
+  const values = answered === null ? [] : answered;
+  if (!Array.isArray(values))
+    throw new HistoryError(line, `the drain returned ${quote(answered)}; expected its elements`);
+  const isAlone = others.every((other) => other.returnAt < callAt || other.callAt > returnAt);
+  const answers = [...values, null];
+  const timeAt = (part: number) => callAt + ((returnAt - callAt) * part) / answers.length;
+  return answers.map((value, i) => {
+    const dequeue = { ...drain, f: 'dequeue', answered: value };
+    return isAlone ? { ...dequeue, callAt: timeAt(i), returnAt: timeAt(i + 1) } : dequeue;
+  });
+}

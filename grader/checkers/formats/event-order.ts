@@ -1,0 +1,82 @@
+/**
+ * The order of a log's lines is its real time. If its `:index` or `:time` says otherwise, as in the
+ * joined logs of two clients, either reading could give a wrong verdict, so the file is refused.
+ *
+ * Jepsen takes the time of an invocation before it logs it, so real files have slight disorder.
+ * Only what no logger could have produced counts.
+ */
+import { HistoryError } from './form.ts';
+
+export interface Stamped {
+  readonly line: number;
+  readonly index?: unknown;
+  readonly time?: unknown;
+}
+
+/** A completion may be logged late, but not by this share of the time since the test began. */
+const LATENESS_MAX = 0.1;
+
+/** The highest value of a field so far. */
+class Maximum {
+  value = Number.NEGATIVE_INFINITY;
+  line = 0;
+
+  add(value: number, line: number): void {
+    if (!(value > this.value)) return;
+    this.value = value;
+    this.line = line;
+  }
+}
+
+/** NaN, which fails every comparison, stands for a field that is missing. */
+function numberOf(value: unknown): number {
+  if (typeof value === 'number') return value;
+  if (typeof value === 'bigint') return Number(value);
+  return typeof value === 'string' ? Number(value) || Date.parse(value) : Number.NaN;
+}
+
+export class EventOrder {
+  readonly #index = new Maximum();
+  readonly #invoked = new Maximum();
+  readonly #completed = new Maximum();
+
+  /** Returns the time before which the operation cannot have completed. @throws {HistoryError} */
+  invoke(event: Stamped): number {
+    this.#checkIndex(event);
+    const time = numberOf(event.time);
+    this.#invoked.add(time, event.line);
+    return Math.max(time, this.#completed.value);
+  }
+
+  /** @throws {HistoryError} */
+  complete(event: Stamped, notBefore: number): void {
+    this.#checkIndex(event);
+    const time = numberOf(event.time);
+    if (time < notBefore || time < this.#invoked.value * (1 - LATENESS_MAX)) {
+      const later = this.#completed.value > time ? this.#completed : this.#invoked;
+      throw runsBackwards('time', event, later.line);
+    }
+    this.#completed.add(time, event.line);
+  }
+
+  #checkIndex(event: Stamped): void {
+    const index = numberOf(event.index);
+    if (index < this.#index.value) throw runsBackwards('index', event, this.#index.line);
+    this.#index.add(index, event.line);
+  }
+}
+
+/** Without invocations, only the order of each process counts. @throws {HistoryError} */
+export function requireProcessOrder(previous: Stamped, event: Stamped): void {
+  for (const field of ['index', 'time'] as const)
+    if (numberOf(event[field]) < numberOf(previous[field]))
+      throw runsBackwards(field, event, previous.line);
+}
+
+function runsBackwards(field: 'index' | 'time', event: Stamped, laterLine: number): HistoryError {
+  return new HistoryError(
+    event.line,
+    `:${field} ${event[field]} is before that of line ${laterLine}; expected the events in the order in which they happened`,
+    `sort the events by :${field}, if it comes from one clock`,
+  );
+}

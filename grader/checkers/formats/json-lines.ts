@@ -1,0 +1,61 @@
+/**
+ * Faultlab's own format: one JSON object for each operation, with `client`, `outcome`, `callAt` and
+ * `returnAt`. What was done is in `f`, `key`, `asked` and `answered`, or in `input` and `output`,
+ * as the recorder writes it. An object with `annotation` and `at` marks a fault.
+ */
+import { Clock } from '../clock.ts';
+import { badField, spanOf } from '../validate.ts';
+import { HistoryError } from './form.ts';
+import type { Annotation, RawOperation, Recording } from './recording.ts';
+
+/** Whether the first object of a file is in this format, and not one of Jepsen's events. */
+export function isJsonLine(first: unknown): boolean {
+  const fields = Object(first);
+  return (
+    'callAt' in fields || (!('type' in fields) && ('outcome' in fields || 'annotation' in fields))
+  );
+}
+
+export class JsonLines {
+  readonly #clock = new Clock();
+  readonly #operations: RawOperation[] = [];
+  readonly #annotations: Annotation[] = [];
+
+  /** @throws {HistoryError} */
+  addMap(map: unknown, line: number): void {
+    const fields: Record<string, unknown> = Object(map);
+    const { f, key, asked, answered, input, output, annotation } = fields;
+    if (typeof annotation === 'string' && f === undefined && input === undefined) {
+      const at = this.#clock.read(fields.at);
+      if (at === undefined)
+        throw new HistoryError(line, badField('at', fields.at, this.#clock.expected));
+      this.#annotations.push({ at, text: annotation });
+      return;
+    }
+    const span = spanOf(fields, this.#clock);
+    if (typeof span === 'string') throw new HistoryError(line, span);
+    const { client, outcome, callAt, returnAt } = span;
+    if (f === undefined && input !== undefined) {
+      this.#operations.push({
+        line,
+        ...span,
+        f: '',
+        asked: input,
+        answered: output,
+        isVerbatim: true,
+      });
+    } else if (typeof f === 'string') {
+      this.#operations.push({ line, client, f, key, asked, answered, outcome, callAt, returnAt });
+    } else throw new HistoryError(line, badField('f', f, 'what was done, such as "get"'));
+  }
+
+  finish(): Recording {
+    const { show: showTime } = this.#clock;
+    return {
+      operations: this.#operations,
+      annotations: this.#annotations,
+      times: 'clock',
+      showTime,
+    };
+  }
+}

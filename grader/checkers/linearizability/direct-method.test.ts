@@ -1,0 +1,120 @@
+/** Each direct method agrees with brute force wherever it gives a verdict, and nearly always gives one. */
+import { describe, expect, test } from 'vitest';
+import {
+  isLinearizableByBruteForce,
+  type Sampler,
+  sample,
+} from '../../testing/histories/random.ts';
+import { verifiedVerdict } from '../../testing/histories/verify.ts';
+import type { Operation } from '../history.ts';
+import {
+  type CounterInput,
+  casRegister,
+  counter,
+  type QueueInput,
+  queue,
+  type RegisterInput,
+  type RegisterOutput,
+} from '../models.ts';
+import { checkLinearizability } from './check.ts';
+import type { DirectMethod } from './direct-method.ts';
+import { counterBounds } from './growing-counter.ts';
+import { strategyFor } from './strategy.ts';
+import { uniqueQueue } from './unique-queue.ts';
+import { uniqueWrites } from './unique-writes.ts';
+
+const HISTORIES = Number(process.env.HISTORIES ?? 1500);
+
+/** Without equal times, which only the search handles in every case. */
+const withDistinctTimes = <I, O>(history: readonly Operation<I, O>[]) =>
+  history.map((operation, i) => ({
+    ...operation,
+    callAt: operation.callAt + i / 100,
+    returnAt: operation.returnAt + i / 100 + 0.005,
+  }));
+
+/** Returns the share of the legal and of the illegal histories that the method decided. */
+function compare<S, I, O>(
+  samplerOf: () => Sampler<S, I, O>,
+  direct: DirectMethod<I, O>,
+  times: 'coarse' | 'distinct',
+) {
+  const counts = { ok: [0, 0], violated: [0, 0] } satisfies Record<string, [number, number]>;
+  for (let seed = 1; seed <= HISTORIES; seed++) {
+    const sampler = samplerOf();
+    const sampled = sample(sampler, seed, { size: 3 + (seed % 7), clients: 1 + (seed % 4) });
+    const history = times === 'coarse' ? sampled : withDistinctTimes(sampled);
+    const expected = isLinearizableByBruteForce(sampler.model, history) ? 'ok' : 'violated';
+    const { model, lookAheadAfterSteps } = strategyFor(sampler.model);
+    for (const options of [{ direct }, { lookAheadAfterSteps }])
+      if (verifiedVerdict(model, history, options) !== expected)
+        throw new Error(`seed ${seed} is ${expected}`);
+    counts[expected][0] += direct(history) === undefined ? 0 : 1;
+    counts[expected][1]++;
+  }
+  expect(Math.min(counts.ok[1], counts.violated[1])).toBeGreaterThan(HISTORIES / 20);
+  return { ok: counts.ok[0] / counts.ok[1], violated: counts.violated[0] / counts.violated[1] };
+}
+
+function queues(): Sampler<readonly string[], QueueInput, { value: string | null }> {
+  let last = 0;
+  return {
+    model: queue,
+    input: (draw) =>
+      draw.chance(0.5) ? { kind: 'enqueue', value: `v${++last}` } : { kind: 'dequeue' },
+    answer: ([value = null]) => ({ value }),
+    guess: (draw) => ({ value: draw.chance(0.3) ? null : `v${draw.int(1, last + 1)}` }),
+  };
+}
+
+function registers(): Sampler<number, RegisterInput<number>, RegisterOutput<number>> {
+  let last = 0;
+  return {
+    model: casRegister(0),
+    input: (draw) => (draw.chance(0.5) ? { kind: 'write', value: ++last } : { kind: 'read' }),
+    answer: (value) => ({ value }),
+    guess: (draw) => ({ value: draw.int(0, last + 1) }),
+  };
+}
+
+const counters = (): Sampler<number, CounterInput, { value: number }> => ({
+  model: counter,
+  input: (draw) => (draw.chance(0.5) ? { kind: 'add', by: draw.int(0, 3) } : { kind: 'read' }),
+  answer: (value) => ({ value }),
+  guess: (draw) => ({ value: draw.int(0, 6) }),
+});
+
+describe.each([
+  ['distinct', 1],
+  ['coarse', 0.7],
+] as const)('with %s times', { timeout: 0 }, (times, share) => {
+  test('a queue of unique values', () => {
+    const { ok, violated } = compare(queues, uniqueQueue, times);
+    expect(Math.min(ok, violated)).toBeGreaterThanOrEqual(share);
+  });
+
+  test('a register with unique writes', () => {
+    const { ok } = compare(registers, uniqueWrites(casRegister(0), 0), times);
+    expect(ok).toBeGreaterThanOrEqual(share);
+  });
+
+  test('a counter that only grows', () => {
+    expect(compare(counters, counterBounds(0), times).violated).toBeGreaterThan(0.7);
+  });
+});
+
+test('a copy of a built-in model with another step gets the search', () => {
+  const step: typeof queue.step = (state, input, output) =>
+    input.kind === 'enqueue' && state.length === 1 ? undefined : queue.step(state, input, output);
+  const history = ['a', 'b'].map((value, at): Operation<QueueInput, never> => {
+    return {
+      client: 'c',
+      input: { kind: 'enqueue', value },
+      outcome: 'ok',
+      callAt: at,
+      returnAt: at + 0.5,
+    };
+  });
+  const { model, ...strategy } = strategyFor({ ...queue, step });
+  expect(checkLinearizability(model, history, strategy).verdict).toBe('violated');
+});

@@ -1,0 +1,24 @@
+/**
+ * Remembers the longest order that a backtracking search has built. Only the part that has changed
+ * since the last record is copied, so a step of the search pays a constant on average.
+ */
+export class LongestOrder {
+  readonly #longest: number[] = [];
+  /** The length of the prefix that the search's order still shares with the longest. */
+  #shared = 0;
+
+  /** Call this before `order` is cut back to `length`. */
+  beforeBacktrack(order: readonly number[], length: number): void {
+    this.including(order);
+    this.#shared = Math.min(this.#shared, length);
+  }
+
+  /** The longest order so far, which may be the current one. */
+  including(order: readonly number[]): readonly number[] {
+    if (order.length > this.#longest.length) {
+      for (let at = this.#shared; at < order.length; at++) this.#longest[at] = order[at]!;
+      this.#shared = order.length;
+    }
+    return this.#longest;
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * Chooses how to check a model. A direct method is right only for the exact behaviour that it was
+ * written for, so a built-in model is recognised by its `step`: a copy with another `step`, such as
+ * a bounded queue, gets the search.
+ */
+import type { History } from '../history.ts';
+import type { Model } from '../model.ts';
+import { counter, growOnlySet, queue } from '../models.ts';
+import type { DirectMethod } from './direct-method.ts';
+import { counterBounds, growingCounterLookAhead } from './growing-counter.ts';
+import { uniqueQueue } from './unique-queue.ts';
+import { uniqueWrites } from './unique-writes.ts';
+
+export interface Strategy<State, Input, Output> {
+  readonly model: Model<State, Input, Output>;
+  readonly direct?: DirectMethod<Input, Output>;
+  readonly lookAheadAfterSteps?: number;
+}
+
+export function strategyFor<State, Input, Output>(
+  model: Model<State, Input, Output>,
+): Strategy<State, Input, Output>;
+export function strategyFor(model: Model<unknown, unknown, unknown>): object {
+  const { step, initial } = model;
+  if (step === queue.step && Array.isArray(initial) && initial.length === 0)
+    return { model, direct: uniqueQueue };
+  if (step === counter.step && typeof initial === 'number' && Number.isInteger(initial)) {
+    const pruning = { ...model, lookAhead: growingCounterLookAhead };
+    return { model: pruning, direct: counterBounds(initial), lookAheadAfterSteps: 0 };
+  }
+  return { model, direct: uniqueWrites(model) };
+}
+
+/** Whether `grow-only-set.ts` applies, which takes a read for a set and so misses a duplicate. */
+export function isGrowOnlySet(model: Model<unknown, unknown, unknown>, history: History): boolean {
+  const { isGrowingSet, step, initial } = model;
+  if (isGrowingSet) return true;
+  if (step !== growOnlySet.step || !Array.isArray(initial) || initial.length > 0) return false;
+  return history.every(({ output }) => {
+    const { values = [] } = Object(output);
+    return new Set(values).size === values.length;
+  });
+}

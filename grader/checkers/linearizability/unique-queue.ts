@@ -1,0 +1,197 @@
+/**
+ * Decides linearizability of a FIFO queue whose values are unique, without a search. Such a queue
+ * can go wrong in only a few ways (Henzinger, Sezgin and Vafeiadis 2013): a value comes from
+ * nowhere, comes out twice, overtakes another, or the queue seems empty while it holds one.
+ *
+ * A greedy pass builds the order. It dequeues whenever it can, and otherwise enqueues the value
+ * whose dequeue was called first. Where it gets stuck, one of these patterns is the proof. If none
+ * fits, which takes calls and returns at equal times, the search decides.
+ */
+import { byCall, type History, type Operation, precedes } from '../history.ts';
+import type { QueueInput } from '../models.ts';
+import type { DirectMethod, Proof } from './direct-method.ts';
+import { Frontier } from './frontier.ts';
+
+type QueueOutput = { readonly value: string | null };
+type QueueOperation = Operation<QueueInput, QueueOutput>;
+type QueueProof = Proof<QueueInput, QueueOutput>;
+
+/** A value, from its enqueue to the dequeue that took it. */
+interface Item {
+  readonly value: string;
+  readonly enqueue: QueueOperation;
+  dequeue?: QueueOperation;
+}
+
+const dequeuedFrom = ({ dequeue }: Item) => dequeue?.callAt ?? Infinity;
+const isEmptyDequeue = ({ input, outcome, output }: QueueOperation) =>
+  input.kind === 'dequeue' && outcome === 'ok' && output?.value === null;
+
+export const uniqueQueue: DirectMethod<QueueInput, QueueOutput> = (operations) => {
+  const items = new Map<string, Item>();
+  for (const enqueue of operations) {
+    if (enqueue.input.kind !== 'enqueue') continue;
+    const { value } = enqueue.input;
+    if (items.has(value)) return undefined;
+    items.set(value, { value, enqueue });
+  }
+  const mismatch = matchDequeues(items, operations);
+  if (mismatch !== undefined) return { verdict: 'violated', proof: mismatch };
+  // An enqueue without an answer counts only if its value came out.
+  const effective = [...items.values()].filter(
+    ({ enqueue, dequeue }) => enqueue.outcome === 'ok' || dequeue !== undefined,
+  );
+  assignIndeterminateDequeues(effective, operations);
+  const { order, stuck } = linearize(effective, operations);
+  if (stuck === undefined) return { verdict: 'ok', order };
+  const proof = isEmptyDequeue(stuck) ? notEmpty(effective, stuck) : outOfOrder(effective, stuck);
+  return proof && { verdict: 'violated', proof: { ...proof, longestOrder: order } };
+};
+
+/** Gives each item the dequeue that returned its value, or proves that there is no such match. */
+function matchDequeues(
+  items: ReadonlyMap<string, Item>,
+  operations: History<QueueInput, QueueOutput>,
+): QueueProof | undefined {
+  const dequeues = operations.filter(
+    ({ input, outcome }) => input.kind === 'dequeue' && outcome === 'ok',
+  );
+  for (const culprit of dequeues.sort((a, b) => a.returnAt - b.returnAt)) {
+    const value = culprit.output?.value ?? null;
+    if (value === null) continue;
+    const item = items.get(value);
+    if (item === undefined) {
+      const sentence: QueueProof['sentence'] = (describe) =>
+        `${describe(culprit)} took a value that was never enqueued.`;
+      return { pattern: 'never-written', culprit, witnesses: [], sentence };
+    }
+    const { enqueue, dequeue: first } = item;
+    if (first !== undefined) {
+      const sentence: QueueProof['sentence'] = (describe) =>
+        `${describe(culprit)} took a value that was enqueued once, and that ${describe(first)} took as well.`;
+      return { pattern: 'duplicate-dequeue', culprit, witnesses: [enqueue, first], sentence };
+    }
+    item.dequeue = culprit;
+  }
+  return undefined;
+}
+
+/**
+ * A dequeue without an answer may have taken a value that never came out. The earlier an enqueue
+ * returned, the earlier its value must be gone, so the two are matched in order.
+ */
+function assignIndeterminateDequeues(
+  items: readonly Item[],
+  operations: History<QueueInput, QueueOutput>,
+): void {
+  const dequeues = operations
+    .filter(({ input, outcome }) => input.kind === 'dequeue' && outcome === 'unknown')
+    .sort(byCall);
+  const left = items
+    .filter(({ dequeue }) => dequeue === undefined)
+    .sort((a, b) => a.enqueue.returnAt - b.enqueue.returnAt);
+  for (const [i, item] of left.entries()) item.dequeue = dequeues[i];
+}
+
+/** The greedy order, and the operation that it does not get past. */
+function linearize(items: readonly Item[], operations: History<QueueInput, QueueOutput>) {
+  const itemOf = new Map<QueueOperation, Item>();
+  for (const item of items) itemOf.set(item.enqueue, item).set(item.dequeue ?? item.enqueue, item);
+  const frontier = new Frontier(
+    operations.filter((operation) => operation.outcome === 'ok' || itemOf.has(operation)),
+  );
+  const order: QueueOperation[] = [];
+  const queue: Item[] = [];
+  let head = 0;
+  while (frontier.firstToReturn !== undefined) {
+    let next = head < queue.length ? queue[head]!.dequeue : undefined;
+    if (next !== undefined && frontier.isAvailable(next)) head++;
+    else {
+      const available = frontier.available();
+      next = head === queue.length ? available.find(isEmptyDequeue) : undefined;
+      if (next === undefined) {
+        const [item] = available
+          .filter(({ input }) => input.kind === 'enqueue')
+          .map((enqueue) => itemOf.get(enqueue)!)
+          .sort(byDequeue);
+        if (item === undefined) break;
+        queue.push(item);
+        next = item.enqueue;
+      }
+    }
+    frontier.take(next);
+    order.push(next);
+  }
+  return { order, stuck: frontier.firstToReturn };
+}
+
+function byDequeue({ dequeue: a }: Item, { dequeue: b }: Item): number {
+  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
+  return byCall(a, b);
+}
+
+const isBefore = (a: QueueOperation, b: QueueOperation) => precedes(a, b) && byCall(a, b) < 0;
+
+/** Proves that a dequeue took its value before that was enqueued, or ahead of an older one. */
+function outOfOrder(items: readonly Item[], culprit: QueueOperation): QueueProof | undefined {
+  const enqueue = items.find(({ dequeue }) => dequeue === culprit)?.enqueue;
+  if (enqueue === undefined) return undefined;
+  if (isBefore(culprit, enqueue)) {
+    const sentence: QueueProof['sentence'] = (describe) =>
+      `${describe(culprit)} was over before ${describe(enqueue)} began.`;
+    return { pattern: 'read-from-the-future', culprit, witnesses: [enqueue], sentence };
+  }
+  const older = items.find(
+    (item) =>
+      isBefore(item.enqueue, enqueue) &&
+      (item.dequeue?.outcome === 'ok'
+        ? isBefore(culprit, item.dequeue)
+        : culprit.returnAt < dequeuedFrom(item)),
+  );
+  if (older === undefined) return undefined;
+  return {
+    pattern: 'overtaken',
+    culprit,
+    witnesses: [enqueue, ...operationsOf(older)],
+    sentence: (describe) =>
+      `${describe(culprit)} overtook ${older.value}: ${describe(older.enqueue)} was over before ${describe(enqueue)} began, and ${describeFate(older, describe)}.`,
+  };
+}
+
+/** Proves that the queue held a value at every instant of a dequeue that found it empty. */
+function notEmpty(items: readonly Item[], culprit: QueueOperation): QueueProof | undefined {
+  const byEnqueue = items
+    .filter(({ enqueue }) => enqueue.outcome === 'ok')
+    .sort((a, b) => a.enqueue.returnAt - b.enqueue.returnAt);
+  const held: Item[] = [];
+  let next = 0;
+  for (let coveredTo = culprit.callAt; coveredTo <= culprit.returnAt; ) {
+    let longest: Item | undefined;
+    for (; next < byEnqueue.length && byEnqueue[next]!.enqueue.returnAt < coveredTo; next++) {
+      const item = byEnqueue[next]!;
+      if (dequeuedFrom(item) > (longest ? dequeuedFrom(longest) : coveredTo)) longest = item;
+    }
+    if (longest === undefined) return undefined;
+    held.push(longest);
+    coveredTo = dequeuedFrom(longest);
+  }
+  const [first, ...others] = held as [Item, ...Item[]];
+  return {
+    pattern: 'not-empty',
+    culprit,
+    witnesses: held.flatMap(operationsOf),
+    sentence: (describe) =>
+      others.length === 0
+        ? `${describe(culprit)} missed ${first.value}: ${describe(first.enqueue)} was over before it began, and ${describeFate(first, describe)}.`
+        : `${describe(culprit)} found nothing, but at each of its instants the queue held one of ${held.map(({ value }) => value).join(', ')}.`,
+  };
+}
+
+/** The operations of an item that are certain. */
+const operationsOf = ({ enqueue, dequeue }: Item) =>
+  dequeue?.outcome === 'ok' ? [enqueue, dequeue] : [enqueue];
+
+function describeFate({ value, dequeue }: Item, describe: (operation: QueueOperation) => string) {
+  if (dequeue?.outcome === 'ok') return `${describe(dequeue)} began too late to have removed it`;
+  return `no dequeue can have taken ${value} by then`;
+}

@@ -1,0 +1,105 @@
+/**
+ * Linearizes a register whose writes have unique values, without a search (Gibbons and Korach
+ * 1997). A write and its reads are adjacent in any linearization, and form a cluster. A cluster
+ * must precede another if its first return is before the other's last call, and sorting by the sum
+ * of these two times satisfies all such constraints that can be satisfied.
+ *
+ * The order is then verified. If it fails, the search takes over and explains the violation.
+ */
+import { byCall, type History, knownOutput, type Operation } from '../history.ts';
+import type { Model } from '../model.ts';
+import type { DirectMethod } from './direct-method.ts';
+
+/** A shorter history takes the search only milliseconds. */
+const OPERATIONS_MIN = 500;
+
+interface Cluster<Input, Output> {
+  /** The write, then its reads. The cluster of the initial value has no write. */
+  readonly operations: Operation<Input, Output>[];
+  firstReturnAt: number;
+  lastCallAt: number;
+}
+
+/** Applies to any model whose operations are blind writes, or reads that name their state. */
+export function uniqueWrites<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  operationsMin = OPERATIONS_MIN,
+): DirectMethod<Input, Output> {
+  return (operations) => {
+    if (operations.length < operationsMin) return undefined;
+    const clusters = clustersOf(model, operations.toSorted(byCall));
+    if (clusters === undefined) return undefined;
+    const order: Operation<Input, Output>[] = [];
+    const rank = ({ firstReturnAt, lastCallAt }: Cluster<Input, Output>) =>
+      firstReturnAt + lastCallAt;
+    // A write that never returned and was never read need not have taken effect.
+    const effective = clusters.filter(({ firstReturnAt }) => firstReturnAt < Infinity);
+    for (const cluster of effective.sort((a, b) => rank(a) - rank(b)))
+      for (const operation of cluster.operations) order.push(operation);
+    return isLinearization(model, order, operations) ? { verdict: 'ok', order } : undefined;
+  };
+}
+
+function clustersOf<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  operations: History<Input, Output>,
+): Cluster<Input, Output>[] | undefined {
+  const initial: Cluster<Input, Output> = {
+    operations: [],
+    firstReturnAt: -Infinity,
+    lastCallAt: 0,
+  };
+  const clusters = new Map<State | undefined, Cluster<Input, Output>>([[model.initial, initial]]);
+  const reads: Operation<Input, Output>[] = [];
+  for (const operation of operations) {
+    const { input, outcome, callAt, returnAt } = operation;
+    if (model.isRead?.(input, knownOutput(operation))) {
+      if (outcome === 'ok') reads.push(operation);
+      continue;
+    }
+    const value = model.isBlind?.(input)
+      ? model.leaves?.(input, knownOutput(operation))
+      : undefined;
+    if (value === undefined || clusters.has(value)) return undefined;
+    clusters.set(value, { operations: [operation], firstReturnAt: returnAt, lastCallAt: callAt });
+  }
+  for (const read of reads) {
+    const cluster = clusters.get(model.needs?.(read.input, read.output));
+    if (cluster === undefined) return undefined;
+    cluster.operations.push(read);
+    cluster.firstReturnAt = Math.min(cluster.firstReturnAt, read.returnAt);
+    cluster.lastCallAt = Math.max(cluster.lastCallAt, read.callAt);
+  }
+  return [...clusters.values()];
+}
+
+/** Whether the order is legal, and respects real time and the order of each client. */
+function isLinearization<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  order: History<Input, Output>,
+  asRecorded: History<Input, Output>,
+): boolean {
+  let state: State | undefined = model.initial;
+  let lastCallAt = -Infinity;
+  /** The operations so far that were called at `lastCallAt`. */
+  const calledLast: Operation[] = [];
+  let positions: Map<Operation, number> | undefined;
+  const isRecordedBefore = (a: Operation, b: Operation) => {
+    positions ??= new Map(asRecorded.map((operation, i) => [operation, i]));
+    return (byCall(a, b) || positions.get(a)! - positions.get(b)!) < 0;
+  };
+  for (const operation of order) {
+    const { client, callAt, returnAt } = operation;
+    if (returnAt < lastCallAt) return false;
+    const isAfterSuccessor =
+      returnAt === lastCallAt &&
+      calledLast.some((other) => other.client === client && isRecordedBefore(operation, other));
+    if (isAfterSuccessor) return false;
+    if (callAt > lastCallAt) calledLast.length = 0;
+    if (callAt >= lastCallAt) calledLast.push(operation);
+    lastCallAt = Math.max(lastCallAt, callAt);
+    state = model.step(state, operation.input, knownOutput(operation));
+    if (state === undefined) return false;
+  }
+  return true;
+}

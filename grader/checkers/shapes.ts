@@ -1,0 +1,155 @@
+/**
+ * Validates inputs and outputs for a model. A model takes an output of `undefined` for "no answer
+ * came", so a read that returned `undefined`, as `Map.get` does for a lost write, would always pass.
+ */
+import { type History, locationOf, MalformedHistory, type Operation } from './history.ts';
+import type { Model } from './model.ts';
+import {
+  casRegister,
+  counter,
+  fencedLock,
+  growOnlySet,
+  kv,
+  multiRegister,
+  mutex,
+  queue,
+  versionedKv,
+} from './models.ts';
+import { badField } from './validate.ts';
+import { isPrimitive } from './value.ts';
+
+type FieldType = readonly [expected: string, test: (value: unknown) => boolean];
+type Fields = Readonly<Record<string, FieldType>>;
+/** Returns what is wrong with an operation. */
+type Shape = (operation: Operation) => string | undefined;
+
+const VALUE: FieldType = ['a value, or null', (value) => value !== undefined];
+const TEXT: FieldType = ['a string', isPrimitive];
+const NUMBER: FieldType = ['a number', Number.isFinite];
+const BOOLEAN: FieldType = ['true or false', (value) => typeof value === 'boolean'];
+const FOUND_TEXT: FieldType = ['a string, "" for a missing key', isPrimitive];
+const TEXT_OR_NULL: FieldType = ['a string, or null', (item) => item === null || isPrimitive(item)];
+const TEXTS: FieldType = [
+  'an array of strings',
+  (value) => Array.isArray(value) && value.every(isPrimitive),
+];
+
+const fieldOf = (value: unknown, name: string): unknown => Object(value)[name];
+
+function problemWith(name: string, value: unknown, fields: Fields = {}): string | undefined {
+  for (const field in fields) {
+    const [expected, test] = fields[field]!;
+    if (typeof value !== 'object' || value === null)
+      return badField(name, value, `{ ${Object.keys(fields).join(', ')} }`);
+    if (!test(fieldOf(value, field)))
+      return badField(`${name}.${field}`, fieldOf(value, field), expected);
+  }
+  return undefined;
+}
+
+/** The shape of a model whose inputs have a `kind`. */
+function byKind(kinds: Readonly<Record<string, { input?: Fields; output?: Fields }>>): Shape {
+  return ({ input, output, outcome }) => {
+    const kind = fieldOf(input, 'kind');
+    const fields = typeof kind === 'string' && Object.hasOwn(kinds, kind) ? kinds[kind] : undefined;
+    if (fields === undefined) return badField('input.kind', kind, Object.keys(kinds).join(', '));
+    return (
+      problemWith('input', input, fields.input) ??
+      (outcome === 'ok' ? problemWith('output', output, fields.output) : undefined)
+    );
+  };
+}
+
+const registerStep = byKind({
+  read: { input: { key: TEXT } },
+  write: { input: { key: TEXT, value: VALUE } },
+});
+
+const multiRegisterShape: Shape = (operation) => {
+  const { input, output, outcome } = operation;
+  if (!Array.isArray(input)) return badField('input', input, 'an array of reads and writes');
+  const problem = input.map((step) => registerStep({ ...operation, input: step })).find(Boolean);
+  const needsOutput = outcome === 'ok' && input.some((step) => step?.kind === 'read');
+  if (problem !== undefined || !needsOutput || Array.isArray(output)) return problem;
+  return badField('output', output, 'an array with the result of each step');
+};
+
+/** By the `step` of a built-in model, as a copy with another `step` may take other inputs. */
+const SHAPES = new Map<unknown, Shape>([
+  [
+    casRegister(null).step,
+    byKind({
+      read: { output: { value: VALUE } },
+      write: { input: { value: VALUE } },
+      cas: { input: { from: VALUE, to: VALUE }, output: { done: BOOLEAN } },
+    }),
+  ],
+  [
+    kv.step,
+    byKind({
+      get: { input: { key: TEXT }, output: { value: FOUND_TEXT } },
+      put: { input: { key: TEXT, value: TEXT } },
+      append: { input: { key: TEXT, value: TEXT } },
+      cas: { input: { key: TEXT, from: TEXT, to: TEXT }, output: { done: BOOLEAN } },
+    }),
+  ],
+  [
+    versionedKv.step,
+    byKind({
+      get: { input: { key: TEXT }, output: { ok: BOOLEAN } },
+      put: { input: { key: TEXT, value: TEXT, version: NUMBER }, output: { ok: BOOLEAN } },
+    }),
+  ],
+  [
+    mutex.step,
+    byKind({ acquire: { input: { owner: TEXT } }, release: { input: { owner: TEXT } } }),
+  ],
+  [
+    fencedLock.step,
+    byKind({
+      acquire: { input: { owner: TEXT }, output: { token: NUMBER } },
+      release: { input: { owner: TEXT } },
+    }),
+  ],
+  [
+    queue.step,
+    byKind({ enqueue: { input: { value: TEXT } }, dequeue: { output: { value: TEXT_OR_NULL } } }),
+  ],
+  [counter.step, byKind({ add: { input: { by: NUMBER } }, read: { output: { value: NUMBER } } })],
+  [
+    growOnlySet.step,
+    byKind({ add: { input: { value: TEXT } }, read: { output: { values: TEXTS } } }),
+  ],
+  [multiRegister({}).step, multiRegisterShape],
+]);
+
+export const isBuiltIn = ({ step }: { readonly step?: unknown }) => SHAPES.has(step);
+
+/** An output that no model expects. One that rejects it looks at the output. */
+const PROBE = Object.freeze({});
+
+/** All that is known of a user's model: an operation whose output it checks must have one. */
+function ownShape(model: Model<unknown, unknown, unknown>): Shape {
+  const checksOutput = (input: unknown) => {
+    if (model.step(model.initial, input, undefined) === undefined) return false;
+    try {
+      return model.step(model.initial, input, PROBE) === undefined;
+    } catch {
+      return true;
+    }
+  };
+  return ({ input, output, outcome }) => {
+    if (outcome !== 'ok' || output !== undefined) return undefined;
+    if (!model.isRead?.(input, undefined) && !checksOutput(input)) return undefined;
+    return badField('output', output, 'the answer, which the model checks; null stands for none');
+  };
+}
+
+/** @throws {MalformedHistory} naming the operation and the field */
+export function requireShapes(model: Model<unknown, unknown, unknown>, history: History): void {
+  const shape = SHAPES.get(model.step) ?? ownShape(model);
+  for (const [i, operation] of history.entries()) {
+    const problem = operation.outcome === 'fail' ? undefined : shape(operation);
+    if (problem !== undefined) throw new MalformedHistory(`${locationOf(history, i)}: ${problem}`);
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * Settles the levels that depend on a version order that no read shows. Each is searched for
+ * separately (`version-order.ts`), and a conflict becomes an anomaly with its proof.
+ */
+
+import { locationOf } from '../history.ts';
+import type { AnomalyInstance, AnomalyLog, ExplainEdge, NameOf, Segment } from './anomaly-log.ts';
+import { type Columns, formatValue } from './columns.ts';
+import { classify, edgeNameOf } from './cycles.ts';
+import { type Edges, RW } from './graph.ts';
+import { type AnomalyName, type Level, levelsImpliedBy, suffixed } from './levels.ts';
+import {
+  type Dependency,
+  type Ordering,
+  searchVersionOrder,
+  type VersionOrderQuery,
+} from './version-order.ts';
+
+type OpenLevel = Pick<VersionOrderQuery, 'isolation' | 'order'> & { readonly level: Level };
+
+/** Strongest first, as one that holds spares the searches for all that it implies. */
+const OPEN_LEVELS: readonly OpenLevel[] = [
+  { level: 'strict-serializable', isolation: 'serial', order: 'realtime' },
+  { level: 'strong-snapshot-isolation', isolation: 'snapshot', order: 'realtime' },
+  { level: 'strong-session-serializable', isolation: 'serial', order: 'session' },
+  { level: 'strong-session-snapshot-isolation', isolation: 'snapshot', order: 'session' },
+  { level: 'serializable', isolation: 'serial', order: 'none' },
+  { level: 'snapshot-isolation', isolation: 'snapshot', order: 'none' },
+];
+
+export interface OpenHistory {
+  readonly columns: Columns;
+  readonly write: 'append' | 'w';
+  readonly edges: Edges;
+  readonly segments: () => VersionOrderQuery['segments'];
+  readonly anomalyLog: AnomalyLog;
+  readonly explain: ExplainEdge;
+  /** The limit of each search. */
+  readonly stepsMax: number;
+}
+
+export interface SettledLevels {
+  readonly proven: ReadonlySet<Level>;
+  /** The levels that a search could have proven, had it not reached its limit. */
+  readonly atLimit: ReadonlySet<Level>;
+}
+
+/** Logs an anomaly for each level that is refuted. */
+export function settleOpenLevels(open: OpenHistory): SettledLevels {
+  const { columns, write, edges, anomalyLog, stepsMax } = open;
+  const { history } = columns;
+  const [proven, atLimit] = [new Set<Level>(), new Set<Level>()];
+  const conflicts: [OpenLevel, readonly Dependency[]][] = [];
+  let segments: VersionOrderQuery['segments'] | undefined;
+  const search = ({ isolation, order }: OpenLevel) => {
+    // Nobody read the open appends, so any serial order of the transactions can be theirs.
+    if (write === 'append' && isolation === 'serial') return { type: 'found' } as const;
+    if (stepsMax === 0) return { type: 'limit' } as const;
+    segments ??= open.segments();
+    return searchVersionOrder({ history, edges, segments, isolation, order, stepsMax });
+  };
+  for (const candidate of OPEN_LEVELS) {
+    const { level } = candidate;
+    if (proven.has(level) || anomalyLog.rulesOut(level)) continue;
+    const result = search(candidate);
+    if (result.type === 'conflict') conflicts.push([candidate, result.cycle]);
+    else
+      for (const implied of levelsImpliedBy(level))
+        (result.type === 'found' ? proven : atLimit).add(implied);
+  }
+  for (const [candidate, cycle] of conflicts.reverse())
+    if (!anomalyLog.rulesOut(candidate.level)) anomalyLog.add(anomalyOf(open, candidate, cycle));
+  return { proven, atLimit };
+}
+
+/**
+ * The edges that follow from an ordering hold only at the level that was searched for. So the name
+ * must not be one that a weaker level forbids, whatever the cycle looks like.
+ */
+function nameOf({ isolation, order }: OpenLevel, cycle: readonly Dependency[]): AnomalyName {
+  if (isolation === 'serial') return suffixed('no-order', order);
+  const hasRw = cycle.some(({ kind }) => kind === RW);
+  return suffixed(hasRw ? classify(cycle) : 'no-snapshot-order', order);
+}
+
+function anomalyOf(open: OpenHistory, level: OpenLevel, cycle: readonly Dependency[]) {
+  const transactions = cycle.map(({ from }) => from);
+  const orderings = new Set(cycle.flatMap(({ ordering }) => ordering ?? []));
+  const orLocation =
+    (name: NameOf): NameOf =>
+    (t) =>
+      transactions.includes(t) ? name(t) : locationOf(open.columns.history, t);
+  return {
+    name: nameOf(level, cycle),
+    transactions,
+    edges: cycle.map(({ kind }) => edgeNameOf(kind)),
+    argument: (name) => explainCycle(open, cycle, name),
+    premises: (name) => [...orderings].map((one) => explainOrdering(open, one, orLocation(name))),
+  } satisfies AnomalyInstance;
+}
+
+const successorIn = (cycle: readonly Dependency[], i: number) =>
+  cycle[(i + 1) % cycle.length]!.from;
+
+function explainCycle(open: OpenHistory, cycle: readonly Dependency[], name: NameOf): string[] {
+  return cycle.map(({ from, kind, ordering }, i) => {
+    const to = successorIn(cycle, i);
+    if (ordering === undefined) return open.explain(from, to, kind, name);
+    const { key, older, newer } = valuesOf(open.columns, ordering);
+    if (kind === RW)
+      return `${name(from)} read ${key} as ${older}, and ${name(to)} wrote ${newer} later`;
+    const verb = open.write === 'append' ? 'appended' : 'wrote';
+    return `${name(to)} ${verb} ${newer} to ${key} after ${name(from)}'s ${older}`;
+  });
+}
+
+/** A premise names at most this many steps of the cycle that rules its opposite out. */
+const PREMISE_STEPS_MAX = 4;
+
+function explainOrdering(open: OpenHistory, ordering: Ordering, name: NameOf): string {
+  const { key, older, newer } = valuesOf(open.columns, ordering);
+  const claim = `In ${key}, ${older} (${name(ordering.earlier.last)}) is older than ${newer} (${name(ordering.later.first)})`;
+  const { otherwise } = ordering;
+  if (otherwise === undefined)
+    return `${claim}: with the opposite, no order of the other writes is left.`;
+  const reasons = explainCycle(open, otherwise, name);
+  const supposed = `${name(otherwise[0]!.from)} before ${name(successorIn(otherwise, 0))}`;
+  const steps = otherwise
+    .map(
+      ({ from }, i) => `${name(from)} is before ${name(successorIn(otherwise, i))}: ${reasons[i]}`,
+    )
+    .slice(1);
+  const more = steps.length > PREMISE_STEPS_MAX ? '; and so on' : '';
+  return `${claim}. The opposite would put ${supposed}, but ${steps.slice(0, PREMISE_STEPS_MAX).join('; ')}${more}.`;
+}
+
+function valuesOf({ keys, key, value }: Columns, ordering: Record<'earlier' | 'later', Segment>) {
+  const { earlier, later } = ordering;
+  return {
+    key: formatValue(keys[key[later.firstRow]!]),
+    older: formatValue(value[earlier.lastRow]),
+    newer: formatValue(value[later.firstRow]),
+  };
+}

@@ -1,0 +1,244 @@
+/** `judgeHistory` gives the right verdict on what it understands, and refuses everything else. */
+import { describe, expect, test } from 'vitest';
+import type { Claim } from './claim.ts';
+import { defineModel } from './define-model.ts';
+import { judgeHistory, judgeQuestion } from './judge.ts';
+import { casRegister, growOnlySet, kv, queue } from './models.ts';
+import { questionOf } from './question.ts';
+import { checkListAppend } from './transactions/check.ts';
+
+/** The verdict or the refusal, as for a program that no compiler has checked. */
+function outcomeOf(history: unknown, claim: unknown): string {
+  try {
+    return judgeQuestion(questionOf(history as never, claim as Claim)).verdict;
+  } catch (error) {
+    return `${error}`;
+  }
+}
+
+const operation = <Input, Output>(
+  client: string,
+  input: Input,
+  output: Output,
+  callAt: number,
+  returnAt = callAt + 1,
+) => ({ client, input, output, outcome: 'ok', callAt, returnAt }) as const;
+
+class Hidden {
+  readonly #balance: number;
+  constructor(balance: number) {
+    this.#balance = balance;
+  }
+  readonly currency = 'EUR';
+  get balance() {
+    return this.#balance;
+  }
+}
+
+/** Balances that JSON would all turn into null, at the indices 0, 3, 5 and 8. */
+const NOT_JSON = [null, 1, 2, Number.NaN, 4, Infinity, 6, 7, undefined];
+
+type Representation = [
+  name: string,
+  of: (balance: number) => unknown,
+  // biome-ignore lint/suspicious/noExplicitAny: states of all types in one list
+  balanceOf: (state: any) => number,
+];
+
+test.each<Representation>([
+  ['a Map', (n) => new Map([['x', n]]), (state) => state.get('x')],
+  ['a Set in an object', (n) => ({ all: new Set([n]) }), (state) => [...state.all][0]],
+  ['a bigint', (n) => [BigInt(n)], (state) => Number(state[0])],
+  ['a Date', (n) => new Date(n), (state) => state.getTime()],
+  ['a typed array', (n) => Int32Array.of(n), (state) => state[0]],
+  ['private fields', (n) => new Hidden(n), (state) => state.balance],
+  ['a closure', (n) => ({ get: () => n }), (state) => state.get()],
+  ['a WeakMap', (n) => new WeakMap([[Hidden, n]]), (state) => state.get(Hidden)],
+  [
+    'null, undefined and NaN',
+    (n) => [NOT_JSON[n]],
+    ([one]) => NOT_JSON.findIndex((other) => Object.is(one, other)),
+  ],
+  [
+    'a cycle',
+    (n) => {
+      const state: unknown[] = [n];
+      state.push(state);
+      return state;
+    },
+    (state) => state[0],
+  ],
+])('a state with %s tells a lost deposit from a right balance', (_, of, balanceOf) => {
+  const model = defineModel({
+    initial: of(0),
+    step(state, deposit: number, seen?: number | null) {
+      if (deposit > 0) return of(balanceOf(state) + deposit);
+      return seen === undefined || seen === balanceOf(state) ? state : undefined;
+    },
+  });
+  const verdictFor = (seen: number) =>
+    judgeHistory(
+      [operation('a', 5, null, 1, 3), operation('b', 3, null, 2, 4), operation('a', 0, seen, 5)],
+      { model },
+    ).verdict;
+  expect([0, 5, 8].map(verdictFor)).toEqual(['violated', 'violated', 'ok']);
+});
+
+test('the order of a Map counts, as a model can observe it', () => {
+  const model = defineModel({
+    initial: new Map<string, true>(),
+    step: (state, key: string, oldest?: string | null) =>
+      key ? new Map(state).set(key, true) : [...state.keys()][0] === oldest ? state : undefined,
+  });
+  const verdictFor = (oldest: string) =>
+    judgeHistory(
+      [
+        operation('a', 'x', null, 1, 3),
+        operation('b', 'y', null, 2, 4),
+        operation('a', '', oldest, 5),
+      ],
+      { model },
+    ).verdict;
+  expect(['x', 'y', 'z'].map(verdictFor)).toEqual(['ok', 'ok', 'violated']);
+});
+
+test('a model’s own equality merges states', () => {
+  const adds = Array.from({ length: 7 }, (_, i) => operation(`c${i}`, i + 1, null, 0, 9));
+  const history = [...adds, operation('r', 0, 99, 10)];
+  const step = (state: ReadonlySet<number>, add: number, size?: number | null) =>
+    add ? new Set(state).add(add) : size === undefined || size === state.size ? state : undefined;
+  const equals = (a: ReadonlySet<number>, b: ReadonlySet<number>) =>
+    [...a].every((one) => b.has(one));
+  const base = { initial: new Set<number>(), step };
+  const verdicts = [base, { ...base, equals, hash: ({ size }: ReadonlySet<number>) => size }].map(
+    (model) => judgeHistory(history, { model, stepsMax: 1000 }).verdict,
+  );
+  expect(verdicts).toEqual(['undecided', 'violated']);
+});
+
+test('a model with several next states', () => {
+  // A put may be dropped without a word; a get returns what is there.
+  const model = defineModel({
+    initial: 0,
+    nextStates: (state, put: number, seen?: number | null) =>
+      put ? [state, put] : seen === undefined || seen === state ? [state] : [],
+  });
+  const verdictFor = (...reads: number[]) =>
+    judgeHistory(
+      [operation('a', 1, null, 0), ...reads.map((seen, i) => operation('b', 0, seen, 2 + 2 * i))],
+      { model },
+    ).verdict;
+  expect([verdictFor(0, 0), verdictFor(1, 1), verdictFor(0, 1), verdictFor(2)]).toEqual([
+    'ok',
+    'ok',
+    'violated',
+    'violated',
+  ]);
+});
+
+test('registers compare their values by content', () => {
+  const verdictFor = (value: object) =>
+    outcomeOf(
+      [
+        operation('a', { kind: 'write', value: { a: 1, b: [2] } }, {}, 1, 4),
+        operation('b', { kind: 'read' }, { value }, 3, 5),
+      ],
+      { model: casRegister(null) },
+    );
+  expect([verdictFor({ b: [2], a: 1 }), verdictFor({ a: 1, b: [3] })]).toEqual(['ok', 'violated']);
+});
+
+const put = (value: string, at: number) => operation('a', { kind: 'put', key: 'k', value }, {}, at);
+const get = (output: unknown) => operation('b', { kind: 'get', key: 'k' }, output, 5);
+const stale = [put('1', 1), put('2', 3), get({ value: '1' })];
+const changed = (change: (one: (typeof stale)[number]) => object) =>
+  stale.map((one) => ({ ...one, ...change(one) }));
+const timed = (of: (time: number) => unknown) =>
+  changed(({ callAt, returnAt }) => ({ callAt: of(callAt), returnAt: of(returnAt) }));
+
+test.each<[string, unknown, unknown, string]>([
+  ['bigints as times', timed((time) => 2n ** 62n + BigInt(time)), kv, 'violated'],
+  ['dates as times', timed((time) => new Date(time)), kv, 'violated'],
+  [
+    'ISO times that differ by nanoseconds',
+    timed((time) => `2026-01-31T12:00:00.00000000${time}Z`),
+    kv,
+    'violated',
+  ],
+  ['numbers as clients', changed(({ callAt }) => ({ client: callAt })), kv, 'violated'],
+  ['nothing succeeded', changed(() => ({ outcome: 'fail' })), kv, 'undecided'],
+  ['no operations', [], kv, 'undecided'],
+  [
+    'an unknown outcome with a return',
+    [put('1', 1), { ...put('2', 3), outcome: 'unknown' }, get({ value: '1' })],
+    kv,
+    'ok',
+  ],
+  ['a model by its name', stale, 'kv', 'violated'],
+  ['a right history, by name', [put('1', 1), get({ value: '1' })], 'kv', 'ok'],
+  ['a plain result, by name', [put('1', 1), get('1')], 'kv', 'ok'],
+  ['a lost write, by name', [put('1', 1), get(null)], 'kv', 'violated'],
+  [
+    'a set with a duplicate',
+    [
+      operation('a', { kind: 'add', value: 'x' }, {}, 1),
+      operation('a', { kind: 'read' }, { values: ['x', 'x'] }, 3),
+    ],
+    growOnlySet,
+    'violated',
+  ],
+  [
+    'transactions that all failed',
+    [{ ...operation('a', [['r', 1, null]], null, 1), outcome: 'fail' }],
+    'list-append',
+    'undecided',
+  ],
+])('%s', (_, history, model, verdict) => {
+  expect(outcomeOf(history, { model })).toBe(verdict);
+});
+
+describe('is refused, with the operation and the field', () => {
+  const own = { initial: '', step: (...args: Parameters<typeof kv.step>) => kv.step(...args) };
+  const transaction = (client: string, at: number) =>
+    operation(client, [['r', 1, null]], [['r', 1, []]], at, at + 5);
+  const withStep = (step: unknown) => ({ model: { initial: new Map(), step } });
+
+  test.each<[string, unknown, unknown]>([
+    ['a get of undefined', [put('1', 1), get(undefined)], { model: kv }],
+    ['a get of undefined, by name', [put('1', 1), get(undefined)], { model: 'kv' }],
+    ['a get of undefined, for a model of one’s own', [put('1', 1), get(undefined)], { model: own }],
+    ['a result that is not wrapped', [put('1', 1), get('1')], { model: kv }],
+    ['an operation of another model', stale, { model: queue }],
+    ['no outcome', changed(() => ({ outcome: undefined })), { model: kv }],
+    ['no times', changed(() => ({ callAt: undefined })), { model: kv }],
+    ['NaN as a time', changed(() => ({ returnAt: Number.NaN })), { model: kv }],
+    ['no input', stale.map(({ input: _, ...rest }) => rest), { model: own }],
+    ['no array', { history: stale }, { model: kv }],
+    [
+      'one client for concurrent transactions',
+      [transaction('a', 1), transaction('a', 2)],
+      { model: 'list-append' },
+    ],
+    ['a level of transactions for a model', stale, { model: kv, consistency: 'causal' }],
+    ['a level that does not exist', [], { model: 'list-append', consistency: 'serialisable' }],
+    ['a misnamed option', [], { model: 'list-append', level: 'serializable' }],
+    ['a model that does not exist', stale, { model: 'map' }],
+    ['a model without a step', stale, { model: { initial: 0 } }],
+    [
+      'a step that changes its state',
+      stale,
+      withStep((state: Map<number, number>) => state.set(state.size, 1)),
+    ],
+    ['a step that returns a boolean', stale, withStep(() => false)],
+    ['an async step', stale, withStep(async () => undefined)],
+    ['a step that throws', stale, withStep(() => JSON.parse(''))],
+    ['a key that is an object', stale, { model: { ...own, key: (input: unknown) => input } }],
+  ])('%s', (_, history, claim) => {
+    expect(outcomeOf(history, claim)).toMatchSnapshot();
+  });
+
+  test('by the functions for one kind of history, too', () => {
+    const { outcome: _, ...rest } = transaction('a', 1);
+    expect(() => checkListAppend([rest] as never)).toThrow('operation 1: "outcome" is missing');
+  });
+});

@@ -1,0 +1,106 @@
+/**
+ * Validates what every operation has, whether it comes from a program or from a file. JavaScript
+ * compares a missing time or outcome without complaint, and the verdict would then be `ok`.
+ */
+import { Clock, type Time } from './clock.ts';
+import {
+  byCall,
+  type History,
+  locationOf,
+  MalformedHistory,
+  type Operation,
+  type Outcome,
+  type Span,
+} from './history.ts';
+import { quote } from './value.ts';
+
+/** An operation as a program may record it. One whose outcome is unknown needs no `returnAt`. */
+export interface RecordedOperation<Input = unknown, Output = unknown>
+  extends Omit<Operation<Input, Output>, 'client' | 'callAt' | 'returnAt'> {
+  readonly client: string | number;
+  readonly callAt: Time;
+  readonly returnAt?: Time | null;
+}
+
+export type RecordedHistory<Input = unknown, Output = unknown> = readonly RecordedOperation<
+  Input,
+  Output
+>[];
+
+type Located = Span & Pick<Operation, 'line'>;
+
+const isOutcome = (value: unknown): value is Outcome =>
+  value === 'ok' || value === 'fail' || value === 'unknown';
+
+export const badField = (name: string, value: unknown, expected: string) =>
+  `"${name}" is ${value === undefined ? 'missing' : quote(value)}; expected ${expected}`;
+
+/** The client, outcome and times of an operation, or what is wrong with them. */
+export function spanOf(fields: Partial<Record<keyof Span, unknown>>, clock: Clock): Span | string {
+  const { client, outcome } = fields;
+  if (typeof client !== 'string' && typeof client !== 'number')
+    return badField('client', client, 'a string or a number');
+  if (!isOutcome(outcome)) return badField('outcome', outcome, '"ok", "fail" or "unknown"');
+  const callAt = clock.read(fields.callAt);
+  if (callAt === undefined) return badField('callAt', fields.callAt, clock.expected);
+  const returnAt = outcome === 'unknown' ? Number.POSITIVE_INFINITY : clock.read(fields.returnAt);
+  if (returnAt === undefined) return badField('returnAt', fields.returnAt, clock.expected);
+  if (returnAt < callAt)
+    return badField('returnAt', fields.returnAt, `at least callAt, ${quote(fields.callAt)}`);
+  return { client: `${client}`, outcome, callAt, returnAt };
+}
+
+/**
+ * The history with numbers as times and strings as clients. An operation that has them already is
+ * not copied. @throws {MalformedHistory}
+ */
+export function validated<Input, Output>(
+  history: RecordedHistory<Input, Output>,
+  clock = new Clock(),
+): History<Input, Output> {
+  if (!Array.isArray(history as unknown))
+    throw new MalformedHistory(`the history is ${quote(history)}; expected an array of operations`);
+  const refuse = (index: number, problem: string): never => {
+    throw new MalformedHistory(`${locationOf(history, index)}: ${problem}`);
+  };
+  return Array.from(history, (operation, i) => {
+    if (typeof operation !== 'object' || operation === null)
+      return refuse(i, `it is ${quote(operation)}; expected an object`);
+    const span = spanOf(operation, clock);
+    if (typeof span === 'string') return refuse(i, span);
+    if (!('input' in (operation as object)))
+      return refuse(i, badField('input', undefined, 'what the client asked for'));
+    return hasSpan(operation, span) ? operation : { ...operation, ...span };
+  });
+}
+
+function hasSpan<Recorded extends RecordedOperation>(
+  operation: Recorded,
+  { client, callAt, returnAt }: Span,
+): operation is Recorded & Span {
+  return (
+    operation.client === client && operation.callAt === callAt && operation.returnAt === returnAt
+  );
+}
+
+/**
+ * Refuses a client with two operations at once, for claims about the order of each client. Its
+ * calls would be taken for an order that they never had. @throws {MalformedHistory}
+ */
+export function requireSequentialClients(history: readonly Located[]): void {
+  const latest = new Map<string, Span>();
+  for (const operation of history.filter(({ outcome }) => outcome === 'ok').sort(byCall)) {
+    const { client, callAt } = operation;
+    const previous = latest.get(client);
+    if (previous !== undefined && previous.returnAt > callAt) {
+      const [first, second] = [previous, operation].map((one) =>
+        locationOf(history, history.indexOf(one)),
+      );
+      throw new MalformedHistory(
+        `${second}: "client" is ${quote(client)}, who is still busy with ${first}; ` +
+          'expected a client of its own for each concurrent caller',
+      );
+    }
+    latest.set(client, operation);
+  }
+}

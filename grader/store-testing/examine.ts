@@ -1,0 +1,37 @@
+/** Judges a recorder or a plain history, and keeps what its page needs. */
+import type { Claim } from '../checkers/claim.ts';
+import { judgeQuestion } from '../checkers/judge.ts';
+import { questionOf } from '../checkers/question.ts';
+import type { RecordedHistory } from '../checkers/validate.ts';
+import type { HistoryPageOptions } from '../viewer/history/convert.ts';
+import { Recorder } from './recorder.ts';
+
+export type Recorded = RecordedHistory | Recorder;
+
+export type Examination = Omit<HistoryPageOptions, 'title'>;
+
+const showMs = (ms: number) => `${ms.toFixed(3)} ms`;
+
+export function examine(recorded: Recorded, claim: Claim): Examination {
+  const question =
+    recorded instanceof Recorder
+      ? questionOf(recorded.history, { showTime: showMs, ...claim })
+      : questionOf(recorded, claim);
+  const annotations = recorded instanceof Recorder ? recorded.annotations : [];
+  return { question, judgement: judgeQuestion(question), annotations };
+}
+
+export async function pageOf(examination: Examination, title: string): Promise<string> {
+  // The page is bundled by esbuild, which a test that passes need not load.
+  const { buildHistoryPage } = await import('../viewer/history/page.ts');
+  return buildHistoryPage({ ...examination, title });
+}
+
+/** Judges a history, and returns its page as one self-contained HTML document. */
+export async function drawHistory(
+  history: Recorded,
+  claim: Claim,
+  { title = 'history' }: { readonly title?: string } = {},
+): Promise<string> {
+  return pageOf(examine(history, claim), title);
+}

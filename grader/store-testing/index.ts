@@ -1,0 +1,42 @@
+/**
+ * `faultlab/checkers`: records a history of a store of one's own, disturbs its network, and judges
+ * it. `faultlab/vitest` has the matchers.
+ */
+export type {
+  InvariantClaim,
+  NamedClaim,
+  ObjectClaim,
+  TransactionClaim,
+} from '../checkers/claim.ts';
+export {
+  defineModel,
+  type ModelDefinition,
+  ModelError,
+  type NondeterministicModel,
+} from '../checkers/define-model.ts';
+export {
+  type History,
+  MalformedHistory,
+  type Operation,
+  type Outcome,
+} from '../checkers/history.ts';
+export { judgeHistory } from '../checkers/judge.ts';
+export type { Judgement } from '../checkers/judgement.ts';
+export type { Model } from '../checkers/model.ts';
+export {
+  casRegister,
+  counter,
+  fencedLock,
+  growOnlySet,
+  kv,
+  multiRegister,
+  mutex,
+  queue,
+  versionedKv,
+} from '../checkers/models.ts';
+export type { MicroOperation, Transaction } from '../checkers/transactions/columns.ts';
+export { LEVELS, type Level } from '../checkers/transactions/levels.ts';
+export type { RecordedHistory, RecordedOperation } from '../checkers/validate.ts';
+export { drawHistory } from './examine.ts';
+export { type FaultyProxy, startProxy } from './proxy.ts';
+export { type CallResult, Recorder, type RecorderOptions } from './recorder.ts';

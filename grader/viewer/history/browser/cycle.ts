@@ -1,0 +1,94 @@
+/** Draws a cycle of transactions as a graph: clockwise in two rows, with numbered edges. */
+import { appendSvg, createElement } from '../../shared/browser/dom.ts';
+import type { Cycle, Timeline } from '../data.ts';
+import { CHAR_PX, PADDING_PX, shorten } from './layout.ts';
+
+const LINE_PX = 17;
+const STEP_CHARS_MAX = 30;
+const STEPS_MAX = 5;
+const NODE_WIDTH_PX = STEP_CHARS_MAX * CHAR_PX + 2 * PADDING_PX;
+const GAP_PX = { x: 120, y: 56 };
+const MARGIN_PX = 18;
+/** Two edges between the same nodes run this far to either side of the middle. */
+const TWO_WAY_OFFSET_PX = 14;
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export function drawCycle(
+  { nodes }: Cycle,
+  { operations }: Timeline,
+  onSelect: (operation: number) => void,
+): HTMLElement {
+  const lines = Math.min(STEPS_MAX, Math.max(...nodes.map(({ steps }) => steps.length)));
+  const size = { x: NODE_WIDTH_PX, y: (lines + 1) * LINE_PX + 2 * PADDING_PX };
+  const perRow = Math.max(2, Math.ceil(nodes.length / 2));
+  const centres = nodes.map((_, i): Point => {
+    const [column, row] = i < perRow ? [i, 0] : [2 * perRow - 1 - i, 1];
+    return {
+      x: MARGIN_PX + column * (size.x + GAP_PX.x) + size.x / 2,
+      y: MARGIN_PX + row * (size.y + GAP_PX.y) + size.y / 2,
+    };
+  });
+  const extent = (axis: keyof Point) =>
+    Math.max(...centres.map((centre) => centre[axis])) + size[axis] / 2 + MARGIN_PX;
+  const element = createElement('div', 'cycle');
+  element.tabIndex = 0;
+  const label = `a cycle of ${nodes.length} transactions`;
+  const svg = appendSvg(element, 'svg', {
+    width: extent('x'),
+    height: extent('y'),
+    role: 'img',
+    'aria-label': label,
+  });
+  const marker = {
+    id: 'arrow',
+    viewBox: '0 0 8 8',
+    refX: 8,
+    refY: 4,
+    markerWidth: 7,
+    markerHeight: 7,
+    orient: 'auto',
+  };
+  appendSvg(appendSvg(svg, 'marker', marker), 'path', { d: 'M0 0L8 4L0 8z' });
+  for (const [i, { operation, steps, edge, reason }] of nodes.entries()) {
+    const { name, location, client } = operations[operation]!;
+    const [x, y] = [centres[i]!.x - size.x / 2, centres[i]!.y - size.y / 2];
+    const node = appendSvg(svg, 'g', { class: 'node' });
+    appendSvg(node, 'rect', { x, y, width: size.x, height: size.y, rx: 6 });
+    const shown = steps.length > lines ? [...steps.slice(0, lines - 1), '…'] : steps;
+    for (const [row, text] of [`${name}  ${client}, ${location}`, ...shown].entries()) {
+      const place = { x: x + PADDING_PX, y: y + PADDING_PX + (row + 0.5) * LINE_PX };
+      appendSvg(node, 'text', place, shorten(text, STEP_CHARS_MAX));
+    }
+    node.addEventListener('click', () => onSelect(operation));
+    const offset = nodes.length === 2 ? (2 * i - 1) * TWO_WAY_OFFSET_PX : 0;
+    const [from, to] = [centres[i]!, centres[(i + 1) % nodes.length]!];
+    const [start, end] = [exitPoint(from, to, size), exitPoint(to, from, size)];
+    const arrow = appendSvg(svg, 'g', { class: 'edge', transform: `translate(0 ${offset})` });
+    appendSvg(arrow, 'title', {}, reason);
+    appendSvg(arrow, 'line', {
+      x1: start.x,
+      y1: start.y,
+      x2: end.x,
+      y2: end.y,
+      'marker-end': 'url(#arrow)',
+    });
+    appendSvg(
+      arrow,
+      'text',
+      { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 },
+      `${i + 1}. ${edge}`,
+    );
+  }
+  return element;
+}
+
+/** Where the line from the centre of a node towards another leaves it. */
+function exitPoint(from: Point, to: Point, size: Point): Point {
+  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const share = Math.min(size.x / Math.abs(dx), size.y / Math.abs(dy)) / 2;
+  return { x: from.x + dx * share, y: from.y + dy * share };
+}

@@ -1,0 +1,112 @@
+/**
+ * Places the operations of a timeline. Time runs to the right and is not to scale: only the order
+ * of events matters, and each operation is as wide as its label needs.
+ */
+import type { PageOperation, Timeline } from '../data.ts';
+
+export const ROW_PX = 34;
+export const BOX_PX = 24;
+export const PADDING_PX = 8;
+/** The width of a character of the labels' monospaced font. */
+export const CHAR_PX = 7.3;
+const LABEL_CHARS_MAX = 40;
+const MARGIN_PX = 16;
+const EVENT_GAP_PX = 12;
+const POINT_GAP_PX = 4;
+
+export interface Box {
+  readonly left: number;
+  readonly right: number;
+  readonly row: number;
+  readonly label: string;
+}
+
+export interface Layout {
+  /** One for each operation. */
+  readonly boxes: readonly Box[];
+  /** A lane has several rows if its client's boxes overlap. */
+  readonly lanes: readonly {
+    readonly client: string;
+    readonly row: number;
+    readonly rows: number;
+  }[];
+  /** column → its distance from the left edge */
+  readonly columns: readonly number[];
+  readonly rows: number;
+  readonly width: number;
+}
+
+export const shorten = (text: string, length: number) =>
+  text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+
+const labelOf = ({ name, text }: PageOperation) =>
+  shorten(name === undefined ? text : `${name} ${text}`, LABEL_CHARS_MAX);
+
+const widthOf = (operation: PageOperation) => labelOf(operation).length * CHAR_PX + 2 * PADDING_PX;
+
+export function layOut(timeline: Timeline): Layout {
+  const { operations, annotations } = timeline;
+  const columns = placeColumns(timeline);
+  const boxes: Box[] = [];
+  const lanes: Layout['lanes'][number][] = [];
+  let rows = annotations.length > 0 ? 1 : 0;
+  const clients = [...new Set(operations.map(({ client }) => client))];
+  for (const client of clients.sort(new Intl.Collator('en', { numeric: true }).compare)) {
+    /** For each row of the lane, where its last box ends. */
+    const ends: number[] = [];
+    for (const [i, operation] of operations.entries()) {
+      if (operation.client !== client) continue;
+      const left = columns[operation.startColumn]!;
+      const right = columns[operation.endColumn ?? -1] ?? left + widthOf(operation);
+      const free = ends.findIndex((end) => end <= left);
+      const row = free === -1 ? ends.length : free;
+      ends[row] = right;
+      boxes[i] = { left, right, row: rows + row, label: labelOf(operation) };
+    }
+    lanes.push({ client, row: rows, rows: ends.length });
+    rows += ends.length;
+  }
+  const width = boxes.reduce((widest, { right }) => Math.max(widest, right), 0) + MARGIN_PX;
+  return { boxes, lanes, columns, rows, width };
+}
+
+function placeColumns({ operations, annotations }: Timeline): number[] {
+  /** column → the operations whose boxes must have ended by then */
+  const endingAt: PageOperation[][] = [];
+  const lastUnknown = new Map<string, PageOperation>();
+  for (const { column } of annotations) endingAt[column] ??= [];
+  for (const operation of operations) {
+    const { client, startColumn, endColumn } = operation;
+    endingAt[startColumn] ??= [];
+    const before = lastUnknown.get(client);
+    if (before !== undefined && before.startColumn < startColumn)
+      endingAt[startColumn].push(before);
+    lastUnknown.delete(client);
+    if (endColumn === undefined) lastUnknown.set(client, operation);
+    else endingAt[endColumn] = [...(endingAt[endColumn] ?? []), operation];
+  }
+  const columns: number[] = [];
+  let x = MARGIN_PX - EVENT_GAP_PX;
+  // The array is sparse, and `forEach` skips the columns that nothing uses.
+  endingAt.forEach((ending, column) => {
+    x = Math.max(
+      x + EVENT_GAP_PX,
+      ...ending.map((one) => columns[one.startColumn]! + widthOf(one)),
+    );
+    columns[column] = x;
+  });
+  return columns;
+}
+
+/** The earliest points, one in each box, that follow each other from left to right. */
+export function linearizationPoints(
+  boxes: readonly Box[],
+  isOpen: (i: number) => boolean,
+): number[] {
+  let x = 0;
+  return boxes.map(({ left, right }, i) => {
+    const next = Math.max(x, left) + POINT_GAP_PX;
+    x = isOpen(i) ? next : Math.max(x, Math.min(next, right));
+    return x;
+  });
+}

@@ -1,0 +1,90 @@
+/** The script of a history's page: it lays out the frame, and tracks the chosen operation. */
+import { createElement } from '../../shared/browser/dom.ts';
+import { readEmbedded } from '../../shared/browser/embedded.ts';
+import type { HistoryPageData, Timeline } from '../data.ts';
+import { drawCycle } from './cycle.ts';
+import { drawLanes } from './lanes.ts';
+import { detailsOf, findingOf, helpOf } from './panel.ts';
+
+const data = await readEmbedded<HistoryPageData>('data');
+const main = createElement('main', 'history');
+const panel = createElement('aside', 'panel');
+const count = createElement('span', 'count');
+
+function showTimeline(timeline: Timeline): void {
+  const { operations, operationCount } = timeline;
+  const details = createElement('section', 'event');
+  details.tabIndex = 0;
+  details.ariaLive = 'polite';
+  let chosen = 0;
+  const select = (operation: number) => {
+    if (operations[operation] === undefined) return;
+    chosen = operation;
+    lanes.show(operation);
+    details.replaceChildren(...detailsOf(timeline, operation));
+  };
+  const lanes = drawLanes(timeline, select);
+  const marked = operations.flatMap(({ role }, i) => (role === undefined ? [] : i));
+  lanes.element.tabIndex = 0;
+  lanes.element.role = 'group';
+  lanes.element.ariaLabel = 'the operations of each client';
+  lanes.element.addEventListener('keydown', (event) => {
+    const target = {
+      ArrowLeft: chosen - 1,
+      ArrowRight: chosen + 1,
+      Home: 0,
+      End: operations.length - 1,
+      m: marked.find((i) => i > chosen) ?? marked[0],
+    }[event.key];
+    if (target === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    select(target);
+  });
+  main.replaceChildren(
+    ...(data.cycle ? [drawCycle(data.cycle, timeline, select)] : []),
+    lanes.element,
+  );
+  panel.replaceChildren(findingOf(data, timeline, select), details, helpOf(timeline));
+  const part = marked.length > 0 ? 'around the proof' : 'from the start';
+  count.textContent =
+    operations.length < operationCount
+      ? `${operations.length} of ${operationCount} operations, ${part}`
+      : `all ${operationCount} operations`;
+  select(
+    Math.max(
+      0,
+      operations.findLastIndex(({ role }) => role === 'culprit'),
+    ),
+  );
+}
+
+function keyChooser(): (HTMLElement | string)[] {
+  const { timelines, keyCount } = data;
+  if (keyCount === 1 && timelines[0]?.key === '') return [];
+  const options = timelines.map(({ key }) => createElement('option', '', key));
+  const select = createElement('select', '', ...options);
+  select.addEventListener('change', () => showTimeline(timelines[select.selectedIndex]!));
+  const omitted =
+    timelines.length < keyCount ? `${timelines.length} of ${keyCount} keys drawn` : '';
+  return [createElement('label', '', 'Key ', select), omitted];
+}
+
+document.body.classList.add(
+  'viewer',
+  'history-view',
+  data.verdict === 'ok' ? 'passed' : data.verdict,
+);
+document.body.append(
+  createElement(
+    'header',
+    '',
+    createElement('h1', '', createElement('span', 'verdict', data.verdict), data.title),
+    createElement('span', 'where', `${data.operationCount} operations`),
+  ),
+  createElement('nav', 'bar', ...keyChooser(), count),
+  main,
+  panel,
+);
+showTimeline(data.timelines[0] ?? { key: '', operations: [], operationCount: 0, annotations: [] });
+main.querySelector<HTMLElement>('.lanes')?.focus({ preventScroll: true });
+document.documentElement.dataset.readyMs = performance.now().toFixed();

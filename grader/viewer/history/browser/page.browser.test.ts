@@ -1,0 +1,135 @@
+/** The page of a history in a real browser. Skipped where there is none, and the title says so. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Claim } from '../../../checkers/claim.ts';
+import { HistoryReader } from '../../../checkers/formats/read.ts';
+import { judgeQuestion } from '../../../checkers/judge.ts';
+import { questionOfFile } from '../../../checkers/question.ts';
+import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
+import { kvStore, runStore } from '../../../testing/histories/stores.ts';
+import { buildHistoryPage } from '../page.ts';
+
+const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const MARKUP = '<img src=x onerror=alert(1)></script>';
+
+const STALE_READ = `0 :invoke :write 1
+0 :ok :write 1
+2 :invoke :write "${MARKUP}"
+:nemesis :info :start-partition nil
+0 :invoke :write 2
+0 :ok :write 2
+1 :invoke :read nil
+1 :ok :read 1`;
+
+const LONG_FORK = ['[:append x 1]', '[:append y 1]', '[:r x [1]] [:r y []]', '[:r x []] [:r y [1]]']
+  .map((steps, process) => `{:process ${process} :type :ok :value [${steps}]}`)
+  .join('\n');
+
+describe.skipIf(CHROMIUM === undefined)(
+  `the page of a history${skipped}`,
+  { tags: ['long'] },
+  () => {
+    const folder = mkdtempSync(join(tmpdir(), 'faultlab-page-'));
+    const problems: string[] = [];
+    let browser: Browser;
+    let page: Page;
+
+    beforeAll(async () => {
+      browser = await launch();
+      page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
+      page.on('pageerror', (error) => problems.push(error.message));
+      page.on('request', (request) => {
+        if (!request.url().endsWith('page.html')) problems.push(`asks for ${request.url()}`);
+      });
+    });
+    afterAll(async () => {
+      await browser?.close();
+      rmSync(folder, { recursive: true });
+      expect(problems).toEqual([]);
+    });
+
+    async function open(text: string, claim: Claim): Promise<void> {
+      const reader = new HistoryReader();
+      reader.push(text);
+      const { operations, annotations, showTime } = reader.end();
+      const question = questionOfFile(operations, { ...claim, showTime }, reader);
+      const judgement = judgeQuestion(question);
+      const file = join(folder, 'page.html');
+      writeFileSync(
+        file,
+        await buildHistoryPage({ title: MARKUP, question, judgement, annotations }),
+      );
+      await page.goto(`file://${file}`);
+      await page.waitForSelector('html[data-ready-ms]', { state: 'attached' });
+    }
+
+    const texts = (selector: string) => page.locator(selector).allTextContents();
+
+    test('draws lanes, the contradiction, the nemesis and the longest legal order', async () => {
+      await open(STALE_READ, { model: 'register' });
+      expect(await texts('h1')).toEqual([`violated${MARKUP}`]);
+      expect(await texts('.client')).toEqual(['p0', 'p1', 'p2']);
+      expect(await texts('.culprit.chosen text')).toEqual(['read → 1']);
+      expect(await texts('.witness text')).toEqual(['write 1', 'write 2']);
+      expect(await texts('.unknown title')).toEqual([`write ${MARKUP}`]);
+      expect(await texts('.annotation text')).toEqual(['start-partition']);
+      expect(await texts('.longest')).toEqual([
+        'It has 2 of the 4 operations, and ends in the state 2.',
+      ]);
+      expect(await page.locator('.order circle').count()).toBe(2);
+
+      await page.keyboard.press('ArrowLeft');
+      expect((await texts('.event :is(h2, td)')).join(' ')).toBe(
+        'line 5 client p0 outcome ok called line 5 returned line 6 in the order 2 of 2 state before 1 state after 2',
+      );
+      await page.locator('.unknown').click();
+      expect(await texts('.event pre')).toEqual([`write ${MARKUP}`]);
+    });
+
+    test('draws a cycle with the reason for each edge', async () => {
+      await open(LONG_FORK, { model: 'list-append', consistency: 'serializable' });
+      expect(await texts('.edge text')).toEqual(['1. rw', '2. wr', '3. rw', '4. wr']);
+      expect(await texts('.edges li')).toEqual(
+        Array(4).fill(expect.stringMatching(/^T\d is before T\d \(..\): T\d read/)),
+      );
+      await page.locator('.node').first().click();
+      expect(await texts('.chosen text')).toEqual([expect.stringMatching(/^T1 read/)]);
+    });
+
+    test('shows the order of each key, with every point inside its operation', async () => {
+      await open([...runStore(kvStore(2), { operations: 200, clients: 5 })].join(''), {
+        model: 'kv',
+      });
+      await page.getByLabel('Key').selectOption({ index: 1 });
+      const { boxes, points } = await page.evaluate(() => ({
+        boxes: [...document.querySelectorAll<SVGRectElement>('.operation rect')].map((box) => {
+          const { x, y, width, height } = box.getBBox();
+          return { left: x, right: x + width, bottom: y + height };
+        }),
+        points: [...document.querySelectorAll('circle')].map(({ cx, cy }) => ({
+          x: cx.baseVal.value,
+          y: cy.baseVal.value,
+        })),
+      }));
+      const isInside = ({ x, y }: { x: number; y: number }) =>
+        boxes.some(({ left, right, bottom }) => bottom === y && left <= x && x <= right + 0.01);
+      expect(boxes.length).toBeGreaterThan(50);
+      expect(points.filter(isInside)).toHaveLength(boxes.length);
+      expect(points).toEqual(points.toSorted((a, b) => a.x - b.x));
+    });
+
+    test('of a long history, shows the part with the violation', async () => {
+      const wrongRead = ['invoke', 'ok'].map(
+        (type) => `{:process 0 :type :${type} :f :get :key "0" :value "x"}`,
+      );
+      const events = [...runStore(kvStore(1), { operations: 3000, clients: 5 }), ...wrongRead];
+      await open(events.join('\n'), { model: 'kv' });
+      expect(await texts('.count')).toEqual(['1001 of 3001 operations, around the proof']);
+      const box = await page.locator('.culprit').boundingBox();
+      expect(box?.x).toSatisfy((x) => x > 0 && x < 800);
+    });
+  },
+);

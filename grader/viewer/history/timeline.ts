@@ -1,0 +1,79 @@
+/** Chooses the operations that a page draws, and places them in columns. */
+import type { Annotation } from '../../checkers/formats/recording.ts';
+import { byCall, type History, type Operation } from '../../checkers/history.ts';
+import { truncate } from '../../checkers/value.ts';
+import type { PageOperation, Timeline } from './data.ts';
+
+const TEXT_CHARS_MAX = 2000;
+const ANNOTATIONS_MAX = 200;
+
+export type Marks = ReadonlyMap<Operation, Pick<PageOperation, 'role' | 'name'>>;
+
+export interface TimelineSource {
+  readonly key: string;
+  readonly operations: History;
+  readonly operationsMax: number;
+  readonly marks: Marks;
+  readonly annotations: readonly Annotation[];
+  describe(operation: Operation): string;
+  locate(operation: Operation): string;
+  showTime(time: number): string;
+}
+
+/** Returns the timeline, and the index in it of each operation that is drawn. */
+export function timelineOf(source: TimelineSource): [Timeline, ReadonlyMap<Operation, number>] {
+  const { key, marks, showTime } = source;
+  const drawn = aroundMarks(source);
+  const annotations = nearby(source.annotations, drawn);
+  const times = [
+    ...drawn.flatMap(({ callAt, returnAt }) => [callAt, returnAt]),
+    ...annotations.map(({ at }) => at),
+  ];
+  // Each time has two columns, so that an operation without a duration can end in the second.
+  const sorted = [...new Set(times)].sort((a, b) => a - b);
+  const columns = new Map(sorted.map((time, i) => [time, 2 * i]));
+  const operations = drawn.map((operation): PageOperation => {
+    const { client, outcome, callAt, returnAt } = operation;
+    const endColumn = columns.get(returnAt)! + (returnAt === callAt ? 1 : 0);
+    return {
+      client,
+      outcome,
+      text: truncate(source.describe(operation), TEXT_CHARS_MAX),
+      location: source.locate(operation),
+      called: showTime(callAt),
+      startColumn: columns.get(callAt)!,
+      ...(Number.isFinite(returnAt) ? { returned: showTime(returnAt), endColumn } : {}),
+      ...marks.get(operation),
+    };
+  });
+  const timeline = {
+    key,
+    operations,
+    operationCount: source.operations.length,
+    annotations: annotations.map(({ at, text }) => ({ column: columns.get(at)!, text })),
+  };
+  return [timeline, new Map(drawn.map((operation, i) => [operation, i]))];
+}
+
+/** The marked operations with their neighbours in time, or else the first ones. */
+function aroundMarks({ operations, operationsMax, marks }: TimelineSource): History {
+  const all = operations.toSorted(byCall);
+  if (all.length <= operationsMax || marks.size === 0) return all.slice(0, operationsMax);
+  const reach = Math.floor(operationsMax / marks.size / 2);
+  const isDrawn = new Uint8Array(all.length);
+  for (const [i, operation] of all.entries())
+    if (marks.has(operation)) isDrawn.fill(1, Math.max(0, i - reach), i + reach + 1);
+  return all.filter((_, i) => isDrawn[i] === 1);
+}
+
+/** The annotations during the operations, and the last before them, which may still apply. */
+function nearby(annotations: readonly Annotation[], drawn: History): readonly Annotation[] {
+  const from = drawn[0]?.callAt ?? 0;
+  const to = drawn.reduce(
+    (last, { callAt, returnAt }) => Math.max(last, Number.isFinite(returnAt) ? returnAt : callAt),
+    from,
+  );
+  const sorted = annotations.filter(({ at }) => at <= to).sort((a, b) => a.at - b.at);
+  const first = sorted.findLastIndex(({ at }) => at < from);
+  return sorted.slice(Math.max(0, first)).slice(-ANNOTATIONS_MAX);
+}
