@@ -37,7 +37,9 @@ export async function main(
   });
   for (const command of program.commands) command.copyInheritedSettings(program);
   try {
-    await program.parseAsync(argv.length === 0 ? ['home'] : [...argv], { from: 'user' });
+    const words =
+      argv[0] === 'tla' ? (await import('./tla/tlc-flags.ts')).fromTlcFlags(argv) : argv;
+    await program.parseAsync(words.length === 0 ? ['home'] : [...words], { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) {
       if (error.exitCode === 0) return 0;

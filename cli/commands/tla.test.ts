@@ -50,6 +50,17 @@ test('JSON is all that is printed', async () => {
   expect(JSON.parse(out)).toMatchObject({ verdict: 'violated', name: 'NoGoal' });
 });
 
+test('finds a configuration in the specification, and writes the state graph', async () => {
+  const [spec, dumpDot] = [join(scratch, 'Once.tla'), join(scratch, 'once.dot')];
+  const module = "---- MODULE Once ----\nVARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' = 1\n====";
+  writeFileSync(spec, `${module}\n---- CONFIG Once ----\nINIT Init NEXT Next\n====`);
+  expect(await run(spec, { dumpDot })).toMatchObject({ code: 1 });
+  expect(readFileSync(dumpDot, 'utf8')).toContain('0 -> 1 [label="Next"];');
+  expect(await run(spec, { deadlock: false })).toMatchObject({ code: 0 });
+  await expect(run(spec, { dumpDot: scratch })).rejects.toThrow('cannot be written');
+  await expect(run(spec, { dumpDot: spec })).rejects.toThrow('a name for a file of a model');
+});
+
 test('a missing file is a usage error', async () => {
   await expect(run('None')).rejects.toThrow('there is no file');
   await expect(run('Voting')).rejects.toThrow('there is no configuration');
@@ -161,5 +172,6 @@ test('reads the saved output of TLC', async () => {
 test.skipIf(!process.env.TLA2TOOLS_JAR)('TLC agrees (needs TLA2TOOLS_JAR)', async () => {
   const options = { engine: 'tlc', workers: 1 };
   expect((await run('Ring', options)).out).toContain('78 distinct states, 222 generated, depth 9');
+  expect((await run('Operators', options)).code).toBe(0);
   expect((await run('Lease', options)).out).toContain('✗ NothingLost is violated after 5 steps');
 });

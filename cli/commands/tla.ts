@@ -2,7 +2,7 @@
  * `lab tla`: checks a TLA+ specification, makes a page to explore it, or translates its PlusCal
  * algorithm.
  */
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { defaultMemoryLimitMb } from '../../grader/os/limits.ts';
 import type { TlaPageData } from '../../grader/viewer/tla/data.ts';
@@ -12,7 +12,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { CHECK_OPTIONS, type JobOutput, type TlaJob } from '../tla/job.ts';
 import { runInWorker } from '../tla/run-in-worker.ts';
-import { isFile } from '../tla/sources.ts';
+import { hasEmbeddedConfig, isFile } from '../tla/sources.ts';
 import { validateOptions } from '../tla/validate-options.ts';
 
 const TRANSLATE_OPTIONS = {
@@ -32,6 +32,7 @@ check explores all states that the specification can reach, and says what is
 violated, with the shortest way to it.
 explore opens a page in which you choose each step yourself.
 translate puts the translation of a PlusCal algorithm behind it, in its file.
+TLC's -config, -deadlock, -workers, -simulate, -depth and -dump dot work, too.
 Exit codes: 0 holds, 1 violated, 2 a mistake in the specification, 3 undecided`,
   async run(ui, { task, spec, termination, label, ...options }) {
     // Modules are imported lazily, because a small check takes less time than loading them all.
@@ -47,7 +48,7 @@ Exit codes: 0 holds, 1 violated, 2 a mistake in the specification, 3 undecided`,
         todo: 'lab tla check Spec.tla',
       });
     const file = specificationFile(spec);
-    const config = configFile(options.config ?? file.replace(/\.tla$/, '.cfg'));
+    const config = configFile(file, options.config);
     const job: TlaJob = {
       task,
       file,
@@ -94,8 +95,13 @@ function specificationFile(spec: string): string {
   });
 }
 
-function configFile(config: string): string {
-  if (isFile(config)) return config;
+/** As with TLC, `--config` may leave out the extension, and name a file beside the specification. */
+function configFile(file: string, given: string | undefined): string {
+  const config = given ?? file.replace(/(\.tla)?$/, '.cfg');
+  const names = [config, `${config}.cfg`];
+  const found = [...names, ...names.map((name) => join(dirname(file), name))].find(isFile);
+  if (found !== undefined) return found;
+  if (given === undefined && hasEmbeddedConfig(file)) return file;
   throw new UsageError({
     what: `there is no configuration ${JSON.stringify(config)}`,
     todo: 'write one that names what to check, for example:\n        SPECIFICATION Spec\n        INVARIANT TypeOK\n      or give another file with --config',

@@ -21,13 +21,14 @@ export const CHECK_OPTIONS = {
   json: { type: 'flag', help: 'print the result as JSON' },
   page: { type: 'text', value: 'file', help: 'write a page in which to step, branch and evaluate' },
   coverage: { type: 'flag', help: 'count the states that each action leads to' },
+  dumpDot: { type: 'text', value: 'file', help: 'write the states and steps for Graphviz' },
   checkpoint: { type: 'text', value: 'file', help: 'save the search there, and go on from there' },
   engine: { type: 'text', value: 'name', help: 'builtin, or tlc: needs Java and TLA2TOOLS_JAR' },
   workers: {
     type: 'count',
     value: 'count',
     min: 1,
-    help: 'threads (default: 1; with TLC, one for each core)',
+    help: 'threads, or auto (default: 1; with TLC, auto)',
   },
   tlcOutput: { type: 'text', value: 'file', help: 'do not check: read what TLC -tool has printed' },
 } as const;

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readText } from '../../grader/os/files.ts';
 import type { ModelSources, Source } from '../../grader/tla/index.ts';
+import { embeddedConfig } from '../../grader/tla/syntax/config-tokens.ts';
 import type { TlaJob } from './job.ts';
 
 export interface Sources extends ModelSources {
@@ -15,8 +16,15 @@ export const isFile = (path: string) =>
 
 const sourceOf = (path: string): Source => ({ name: basename(path), text: readText(path) });
 
+function configOf(path: string): Source {
+  const source = sourceOf(path);
+  return embeddedConfig(source) ?? source;
+}
+
+export const hasEmbeddedConfig = (path: string) => embeddedConfig(sourceOf(path)) !== undefined;
+
 export function sourcesOf({ file, config, options }: TlaJob): Sources {
-  const { name, text } = sourceOf(config);
+  const { name, text } = configOf(config);
   const modules: Source[] = [];
   return {
     specification: sourceOf(file),

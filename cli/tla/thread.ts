@@ -5,6 +5,7 @@ import { Explorer } from '../../grader/tla/explorer.ts';
 import { check, explainError, type Progress, TlaError } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { CheckpointFile } from './checkpoint-file.ts';
+import { dotWriterFor } from './dot-file.ts';
 import type { JobOutput, TlaJob } from './job.ts';
 import { explorationOutput, outputOf } from './output.ts';
 import { sourcesOf } from './sources.ts';
@@ -33,7 +34,7 @@ function formatProgress(progress: Progress, requestedWorkers = 1): string {
 }
 
 function runCheck(job: TlaJob, emit: (event: CheckerEvent) => void): JobOutput {
-  const { maxStates, timeout, simulate, depth, seed, checkpoint, workers } = job.options;
+  const { maxStates, timeout, simulate, depth, seed, checkpoint, workers, dumpDot } = job.options;
   const sources = sourcesOf(job);
   const identity = () =>
     JSON.stringify([
@@ -58,6 +59,7 @@ function runCheck(job: TlaJob, emit: (event: CheckerEvent) => void): JobOutput {
       emit({ kind: 'progress', text: formatProgress(progress, workers) });
     },
     checkpoints: file,
+    onGraph: dumpDot === undefined ? undefined : dotWriterFor(dumpDot),
     simulation: simulate === undefined ? undefined : { runs: simulate, depth, seed },
   });
   const notes = [...result.notes];

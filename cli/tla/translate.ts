@@ -21,11 +21,12 @@ export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions)
     if (!(error instanceof TlaError)) throw error;
     throw new UsageError(explainError(error).join('\n'));
   }
-  const { isChanged, addedLabels, configuration } = translation;
+  const { isChanged, addedLabels, warnings, configuration } = translation;
   if (isChanged) writeAtomically(file, Buffer.from(translation.text, encoding));
   ui.out(isChanged ? `✓ ${name} has its translation` : `✓ ${name} had this translation already`);
   for (const { label, at, why } of addedLabels)
     ui.out(`  added the label ${label} to line ${at.line}, as ${why}`);
+  for (const { at, text } of warnings) ui.out(`  warning: ${name}:${at.line}: ${text}`);
   const config = file.replace(/\.tla$/, '.cfg');
   const configText = existsSync(config) ? readFileSync(config, 'utf8') : '';
   const missing = configuration.filter((line) => !hasStatement(configText, line));

@@ -9,12 +9,12 @@ import type { TlaJob } from './job.ts';
 type OptionName = keyof TlaJob['options'];
 
 const ENGINES = ['builtin', 'tlc'];
-const SEARCH_OPTIONS: readonly OptionName[] = ['checkpoint', 'coverage'];
+const SEARCH_OPTIONS: readonly OptionName[] = ['checkpoint', 'coverage', 'dumpDot'];
 const BUILTIN_OPTIONS: readonly OptionName[] = [...SEARCH_OPTIONS, 'simulate', 'maxStates'];
 
 /** @throws {UsageError} for the first invalid option */
 export function validateOptions(job: TlaJob): void {
-  const { engine = 'builtin', page, workers = 1 } = job.options;
+  const { engine = 'builtin', page, dumpDot, workers = 1 } = job.options;
   if (!ENGINES.includes(engine)) {
     const what = `there is no engine ${JSON.stringify(engine)}`;
     throw new UsageError({ what, value: engine, allowed: ENGINES, todo: 'give one of them' });
@@ -23,6 +23,11 @@ export function validateOptions(job: TlaJob): void {
     throw new UsageError({
       what: `--page got ${JSON.stringify(page)}, which is a name for a file of a model`,
       todo: 'name the page to write, such as --page trace.html',
+    });
+  if (dumpDot !== undefined && /\.(tla|cfg)$/i.test(dumpDot))
+    throw new UsageError({
+      what: `--dump-dot got ${JSON.stringify(dumpDot)}, which is a name for a file of a model`,
+      todo: 'name the file to write, such as --dump-dot states.dot',
     });
   if (engine === 'builtin' && workers > WORKERS_MAX)
     throw new UsageError({
@@ -48,7 +53,6 @@ function modeOf({ task, options }: TlaJob): {
   if (options.tlcOutput !== undefined)
     return { mode: '--tlc-output', refused: [...BUILTIN_OPTIONS, 'workers'] };
   if (options.engine === 'tlc') return { mode: '--engine tlc', refused: BUILTIN_OPTIONS };
-  if (options.simulate !== undefined)
-    return { mode: '--simulate', refused: [...SEARCH_OPTIONS, 'workers'] };
+  if (options.simulate !== undefined) return { mode: '--simulate', refused: SEARCH_OPTIONS };
   return { mode: 'the built-in engine', refused: [] };
 }

@@ -31,6 +31,10 @@ it.each(['Jugs', 'Lease', 'Buffer'])('%s is violated, with a shortest counterexa
   expect(outputOf(run(name))).toMatchSnapshot();
 });
 
+it('library operators have the values that they have in TLC', () => {
+  expect(outputOf(run('Operators'))).toContain('all assumptions hold');
+});
+
 it('fencing prevents the write that a lease alone loses', () => {
   const fenced = run('Lease', (text) => text.replace('Fenced = FALSE', 'Fenced = TRUE'));
   expect(fenced.outcome).toEqual({ kind: 'holds' });
@@ -54,7 +58,7 @@ it('a crashed coordinator blocks everybody, which only a temporal property detec
 });
 
 it('a liveness counterexample is shown as a lasso', () => {
-  expect(outputOf(run('Peterson', (text) => text.replace('Progress', 'Busy')))).toMatchSnapshot();
+  expect(outputOf(run('Peterson', (text) => text.replace('Progress', 'False1')))).toMatchSnapshot();
 });
 
 it.each([

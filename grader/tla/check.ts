@@ -1,11 +1,14 @@
 /** Runs a model check: the assumptions, the search, temporal properties, then the postcondition. */
-import { Liveness } from './liveness/liveness.ts';
+import { asTlaError, explainError } from './errors.ts';
+import { checkLiveness } from './liveness/liveness.ts';
 import type { Model, ModelSources } from './model.ts';
 import { loadModelWithNotes } from './pluscal/load.ts';
 import type { CheckpointStore } from './search/checkpoint.ts';
 import { type ActionCoverage, neverEnabled } from './search/coverage.ts';
 import { Evaluator } from './search/evaluator.ts';
+import { withAlias } from './search/expression.ts';
 import type { Finding, Limit } from './search/finding.ts';
+import { type StateGraphData, stateGraphOf } from './search/graph-data.ts';
 import { sharedValues } from './search/interner.ts';
 import { Search } from './search/search.ts';
 import { type SimulationOptions, simulate } from './search/simulate.ts';
@@ -23,6 +26,8 @@ export interface CheckOptions extends SearchOptions {
   readonly checkpoints?: CheckpointStore;
   /** The number of threads, including this one; 1 by default. It does not affect the result. */
   readonly workers?: number;
+  /** Receives the states that an exhaustive search has found, however it has ended. */
+  readonly onGraph?: (graph: StateGraphData) => void;
 }
 
 export interface Counts {
@@ -99,7 +104,8 @@ export function checkWith(
   const done = (found: Finding | Limit | undefined): CheckResult => {
     const { distinct, generated, depth, seconds } = evaluator.stats;
     const common = { model, variables: model.variables, claims: claimsOf(model), notes };
-    return { ...common, outcome: outcomeOf(found), coverage, distinct, generated, depth, seconds };
+    const outcome = outcomeOf(typeof found === 'object' ? aliased(found, evaluator, notes) : found);
+    return { ...common, outcome, coverage, distinct, generated, depth, seconds };
   };
   const assumption = evaluator.assumptions();
   if (assumption !== undefined || model.next === undefined) return done(assumption);
@@ -108,18 +114,23 @@ export function checkWith(
     if (workers > 1) notes.push('random behaviours are made by one worker');
     return done(simulate(evaluator, simulation) ?? 'random');
   }
+  const initialRegisters = [...evaluator.registers];
   const search = new Search(evaluator);
   const found = run(search);
   coverage = search.coverage.byLocation();
+  options.onGraph?.(stateGraphOf(search));
   if (found !== undefined) return done(found);
   const neverTaken = neverEnabled(coverage);
-  if (neverTaken.length > 0)
+  if (evaluator.stats.distinct === 0) notes.push(noStateNote(evaluator));
+  else if (neverTaken.length > 0)
     notes.push(
       `never possible: ${neverTaken.join(', ')}; what should they do, and what keeps them from it?`,
     );
   if (checksLiveness) {
     const livenessSearch = needsTwoSearches ? new Search(createEvaluator(true)) : search;
     if (needsTwoSearches) {
+      for (const [key, value] of initialRegisters)
+        livenessSearch.evaluator.registers.set(key, value);
       const second = run(livenessSearch);
       if (second !== undefined) return done(second);
       notes.push(
@@ -127,10 +138,30 @@ export function checkWith(
       );
     }
     if (workers > 1) notes.push('temporal properties are judged by one worker');
-    const violation = livenessSearch.runWithLocations(() => new Liveness(livenessSearch).check());
+    const violation = livenessSearch.runWithLocations(() => checkLiveness(livenessSearch));
     if (violation !== undefined) return done(violation);
   }
   return done(evaluator.postcondition());
+}
+
+function noStateNote({ stats }: Evaluator): string {
+  const cause =
+    stats.generated === 0
+      ? 'the initial predicate is never true'
+      : 'no initial state satisfies the CONSTRAINT';
+  return `there is no state at all, as ${cause}: every property holds vacuously`;
+}
+
+/** An ALIAS without a value must not cost the user the counterexample, so it becomes a note. */
+function aliased(finding: Finding, evaluator: Evaluator, notes: string[]): Finding {
+  const { alias } = evaluator.model;
+  if (alias === undefined) return finding;
+  try {
+    return { ...finding, trace: withAlias(finding.trace, evaluator, alias.node) };
+  } catch (error) {
+    notes.push(`ALIAS ${alias.name} is not used: ${explainError(asTlaError(error))[0]}`);
+    return finding;
+  }
 }
 
 /** Loads the model and records the modules it reads, because helper threads cannot call `read`. */

@@ -50,10 +50,23 @@ export function explainError(error: TlaError): string[] {
   return [head, ...rest, ...lines, ...calls, ...notes.map((note) => `  note: ${note}`)];
 }
 
+export function isStackOverflow(error: unknown): boolean {
+  return error instanceof RangeError && /call stack/.test(error.message);
+}
+
+/** The error for a specification that overflows the stack while it is loaded or compiled. */
+export function tooDeep(at: TlaLocation | undefined): TlaError {
+  return new TlaError(
+    'meaning',
+    'this is nested too deeply to be evaluated: give its parts names',
+    at,
+  );
+}
+
 /** Converts a stack overflow to a `TlaError`, and rethrows errors of the checker itself. */
 export function asTlaError(error: unknown): TlaError {
   if (error instanceof TlaError) return error;
-  if (error instanceof RangeError && /call stack/.test(error.message))
+  if (isStackOverflow(error))
     return new TlaError('evaluation', 'this recursion does not end, or is too deep');
   throw error;
 }

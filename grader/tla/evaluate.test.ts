@@ -101,7 +101,8 @@ function expression(
     (choices[pick(choices.length - 1)] as () => string)();
   const any = [
     () => `IF ${recurse('boolean')} THEN ${recurse(kind)} ELSE ${recurse(kind)}`,
-    () => `LET v == ${recurse(kind)} IN ${choose([() => 'v', () => recurse(kind)])}`,
+    () =>
+      `LET v${depth} == ${recurse(kind)} IN ${choose([() => `v${depth}`, () => recurse(kind)])}`,
     () => `Choice(${recurse('boolean')}, ${recurse(kind)}, ${recurse(kind)})`,
   ];
   const leaf: Record<Kind, () => string> = {

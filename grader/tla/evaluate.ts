@@ -38,6 +38,7 @@ const STATELESS_HOST: Host = {
   value: () => false,
   next: new Int32Array(),
   id: () => 0,
+  level: () => 0,
   found: () => {},
   countIntermediate: () => {},
   createCache: () => new Map(),

@@ -2,14 +2,14 @@
  * Interactive exploration of a model: lists the successors of a state and evaluates expressions in
  * it. No states are stored.
  */
-import { Analysis } from './compile/analysis.ts';
-import { compile } from './compile/compile.ts';
-import { EMPTY_PARTS } from './compile/program.ts';
 import { asTlaError, fail, type TlaError } from './errors.ts';
 import type { ModelSources } from './model.ts';
 import { loadModelWithNotes } from './pluscal/load.ts';
 import { actionInstanceOf, Evaluator, type StateCheck } from './search/evaluator.ts';
+import { type BehaviourState, compileExpression } from './search/expression.ts';
 import type { Step } from './search/finding.ts';
+import { checkLevels } from './semantic/level-check.ts';
+import { levelOf } from './semantic/levels.ts';
 import { type Entity, Scope } from './semantic/scope.ts';
 import { Library } from './stdlib/library.ts';
 import { type Config, type ConfigValue, parseConfig } from './syntax/config.ts';
@@ -18,12 +18,7 @@ import { modelValue } from './values/atoms.ts';
 import { format } from './values/format.ts';
 import type { Value } from './values/value.ts';
 
-/** A state of a behaviour. */
-export interface BehaviourState {
-  readonly values: readonly Value[];
-  /** 1 for an initial state. */
-  readonly level: number;
-}
+export type { BehaviourState };
 
 export interface Successors {
   readonly ways: readonly (Step & StateCheck)[];
@@ -77,7 +72,7 @@ export class Explorer {
         impossible.delete(action?.name ?? '');
         const values = evaluator.valuesOf(row);
         const key = `${action?.name}(${action?.args}) ${row}`;
-        if (seen.has(key) || !isTrue(condition({ values, level }))) return 'continue';
+        if (seen.has(key) || !isTrue(condition({ values, level: level + 1 }))) return 'continue';
         isCut = ways.length === SUCCESSORS_MAX;
         if (isCut) return 'stop';
         seen.add(key);
@@ -102,29 +97,16 @@ export class Explorer {
    * @throws {TlaError} if it is invalid; the returned function throws evaluation errors
    */
   expression(text: string): (state: BehaviourState, next?: readonly Value[]) => Value {
-    const { model, stats, value, id } = this.#evaluator;
-    const { modules, variables } = model;
-    const node = modules.resolver.resolve(
+    const node = this.#evaluator.model.modules.resolver.resolve(
       parseExpression({ name: 'expression', text }),
       this.#scope,
     );
-    const hasPrimes = new Analysis().of(node).next.size > 0;
-    const parts = { ...EMPTY_PARTS, variables, values: [node], areValuesOfSteps: true };
-    const host = {
-      value,
-      id,
-      next: new Int32Array(variables.length),
-      found() {},
-      countIntermediate() {},
-      createCache: () => new Map(),
-    };
-    const program = compile(parts, host, { trackLocations: true });
+    checkLevels(node);
+    const evaluate = compileExpression(this.#evaluator, node);
     return (state, next) => {
-      if (hasPrimes && next === undefined) fail('this has primes, and there is no next state');
-      stats.level = state.level;
-      program.load(this.#rowOf(state.values));
-      program.loadNext(this.#rowOf(next ?? state.values));
-      return program.expressions.get(node)?.() as Value;
+      if (levelOf(node) === 'action' && next === undefined)
+        fail('this has primes, and there is no next state');
+      return evaluate(state, next ?? state.values);
     };
   }
 

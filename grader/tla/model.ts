@@ -1,16 +1,21 @@
 /** Builds a model from a specification and its configuration: what to explore and what to check. */
-import { Analysis } from './compile/analysis.ts';
 import { TlaError } from './errors.ts';
 import type { Core, Definition } from './semantic/core.ts';
+import { requireLevel } from './semantic/level-check.ts';
+import { type Level, levelOf } from './semantic/levels.ts';
 import { type Assumption, Modules, type Replacement } from './semantic/modules.ts';
+import {
+  replacementsOf,
+  requireConstantOverrides,
+  unusedAssignmentNotes,
+} from './semantic/replacements.ts';
 import { paramsOf } from './semantic/resolve.ts';
 import type { Entity } from './semantic/scope.ts';
+import { conjunctsOf, operandOfAlways } from './semantic/temporal.ts';
 import type { Source, TlaLocation } from './source.ts';
 import { Library } from './stdlib/library.ts';
-import { type Config, type ConfigValue, type Named, parseConfig } from './syntax/config.ts';
+import { type Config, type Named, parseConfig } from './syntax/config.ts';
 import { parseModules } from './syntax/parse.ts';
-import { modelValue, string } from './values/atoms.ts';
-import { setOf, type Value } from './values/value.ts';
 
 /** A formula with the name under which it is reported. */
 export interface NamedFormula {
@@ -34,6 +39,8 @@ export interface Model {
   readonly assumed: readonly Core[];
   readonly temporal: readonly NamedFormula[];
   readonly view: Core | undefined;
+  /** What a trace shows in place of the variables. */
+  readonly alias: NamedFormula | undefined;
   readonly symmetry: Core | undefined;
   readonly postcondition: NamedFormula | undefined;
   readonly checkDeadlock: boolean;
@@ -62,8 +69,9 @@ export function loadModel({ specification, config: text, read, nextAlias }: Mode
   const modules = new Modules([root, ...others], read, new Library());
   const builder = new ModelBuilder(modules, config);
   const aliases = nextAlias === undefined ? [] : [aliasOfNext(nextAlias, root.at, builder)];
-  modules.replace([...replacements(config, modules), ...aliases]);
+  modules.replace([...replacementsOf(config, modules.root), ...aliases]);
   modules.requireValues();
+  requireConstantOverrides(config, modules.root);
   modules.readAll();
   return builder.model();
 }
@@ -81,60 +89,11 @@ function aliasOfNext(name: string, at: TlaLocation, builder: ModelBuilder): Repl
   return { name, module: undefined, entity: () => entity };
 }
 
-function configuredValue(value: ConfigValue): Value {
-  if (typeof value !== 'object') return value;
-  if ('string' in value) return string(value.string);
-  if ('model' in value) return modelValue(value.model);
-  return setOf(value.set.map(configuredValue));
-}
-
-function replacements(config: Config, modules: Modules): Replacement[] {
-  const { root } = modules;
-  const requireDeclared = (
-    { name, at }: Named,
-    module: string | undefined,
-    value?: ConfigValue,
-  ) => {
-    if (module !== undefined || root.find(name) !== undefined) return;
-    // `r1 = r1` only says that r1 is a model value.
-    if (typeof value === 'object' && 'model' in value && value.model === name) return;
-    throw new TlaError('meaning', `the specification has no ${name}`, at);
-  };
-  return [
-    ...config.assignments.map((assignment): Replacement => {
-      const { name, module, value } = assignment;
-      requireDeclared(assignment, module, value);
-      const entity: Entity = { kind: 'value', value: configuredValue(value) };
-      return { name, module, entity: () => entity };
-    }),
-    ...config.overrides.map((override): Replacement => {
-      const { name, module, by, at } = override;
-      requireDeclared(override, module);
-      const entity = root.find(by);
-      const old = module === undefined ? root.find(name) : undefined;
-      if (entity === undefined)
-        throw new TlaError(
-          'meaning',
-          `the specification has no ${by} to put in place of ${name}`,
-          at,
-        );
-      if (old !== undefined && paramsOf(old).length !== paramsOf(entity).length)
-        throw new TlaError(
-          'meaning',
-          `${by} cannot stand in for ${name}: it has ${paramsOf(entity).length} parameters, not ${paramsOf(old).length}`,
-          at,
-        );
-      return { name, module, entity: () => entity };
-    }),
-  ];
-}
-
 type Behaviour = Pick<Model, 'init' | 'next' | 'assumed'>;
 
 class ModelBuilder {
   readonly #modules: Modules;
   readonly #config: Config;
-  readonly #analysis = new Analysis();
   #behaviour: Behaviour | undefined;
 
   constructor(modules: Modules, config: Config) {
@@ -154,13 +113,21 @@ class ModelBuilder {
     const assumed: Core[] = [];
     const next: Core[] = [];
     if (config.specification !== undefined)
-      for (const part of this.#topLevelConjuncts(this.#resolveName(config.specification))) {
-        if (!this.#analysis.of(part).temporal) init.push(part);
+      for (const part of conjunctsOf(this.#resolveName(config.specification))) {
+        const [level, invariant] = [levelOf(part), operandOfAlways(part)];
+        if (level === 'action') throw loneAction(config.specification, part);
+        if (level !== 'temporal') init.push(part);
         else if (part.kind === 'always' && part.body.kind === 'box') next.push(part.body.action);
-        else assumed.push(part);
+        else if (invariant === undefined || levelOf(invariant) === 'temporal') assumed.push(part);
+        else
+          throw new TlaError(
+            'meaning',
+            `${config.specification.name} restricts its behaviours with a [] besides [][Next]_vars: move the condition into Init and Next, or into a CONSTRAINT`,
+            part.at,
+          );
       }
-    if (config.init !== undefined) init.push(this.#resolveName(config.init));
-    if (config.next !== undefined) next.push(this.#resolveName(config.next));
+    if (config.init !== undefined) init.push(this.#resolveUpTo('state', 'INIT', config.init));
+    if (config.next !== undefined) next.push(this.#resolveUpTo('action', 'NEXT', config.next));
     if (next.length > 1)
       throw new TlaError(
         'meaning',
@@ -175,6 +142,14 @@ class ModelBuilder {
           : `${config.specification.name} has no next-state relation [][Next]_vars`,
         config.specification?.at,
       );
+    if (init.length === 0 && this.#modules.variables.length > 0)
+      throw new TlaError(
+        'meaning',
+        config.specification === undefined
+          ? 'the configuration has NEXT, and needs INIT as well'
+          : `${config.specification.name} has no initial predicate`,
+        (config.specification ?? config.next)?.at,
+      );
     return { init, next: next[0], assumed };
   }
 
@@ -183,28 +158,35 @@ class ModelBuilder {
     const behaviour = this.behaviour();
     const invariants = config.invariants.flatMap((named) => this.#conjuncts(named));
     const properties = this.#properties();
-    const toFormula = (named: Named): NamedFormula => ({
+    const formula = (statement: string, highest: Level) => (named: Named) => ({
       name: named.name,
-      node: this.#resolveName(named),
+      node: this.#resolveUpTo(highest, statement, named),
     });
     return {
       modules: this.#modules,
       variables: this.#modules.variables,
       ...behaviour,
-      constraints: config.constraints.map(toFormula),
-      actionConstraints: config.actionConstraints.map(toFormula),
+      constraints: config.constraints.map(formula('CONSTRAINT', 'state')),
+      actionConstraints: config.actionConstraints.map(formula('ACTION_CONSTRAINT', 'action')),
       invariants: [...invariants, ...properties.invariants],
       initial: properties.initial,
       steps: properties.steps,
       temporal: properties.temporal,
-      view: config.view === undefined ? undefined : this.#resolveName(config.view),
-      symmetry: config.symmetry === undefined ? undefined : this.#resolveName(config.symmetry),
+      view: config.view && this.#resolveUpTo('state', 'VIEW', config.view),
+      alias: config.alias && formula('ALIAS', 'action')(config.alias),
+      symmetry: config.symmetry && this.#resolveUpTo('constant', 'SYMMETRY', config.symmetry),
       postcondition:
-        config.postcondition === undefined ? undefined : toFormula(config.postcondition),
+        config.postcondition && formula('POSTCONDITION', 'constant')(config.postcondition),
       checkDeadlock: config.checkDeadlock,
       assumptions: this.#modules.assumptions,
-      notes: config.ignored.map(({ name }) => `ALIAS ${name} is not used: traces show variables`),
+      notes: unusedAssignmentNotes(config, this.#modules.root),
     };
+  }
+
+  #resolveUpTo(highest: Level, statement: string, named: Named): Core {
+    const node = this.#resolveName(named);
+    requireLevel(node, highest, statement);
+    return node;
   }
 
   #resolveName({ name, at }: Named): Core {
@@ -214,14 +196,6 @@ class ModelBuilder {
     if (paramsOf(actual).length > 0)
       throw new TlaError('meaning', `${name} has parameters, and stands without them here`, at);
     return this.#modules.resolver.refer(actual, name, [], new Map(), this.#modules.root, at);
-  }
-
-  /** The conjuncts of a formula, with temporal definitions expanded. */
-  #topLevelConjuncts(node: Core): Core[] {
-    if (node.kind === 'and') return node.items.flatMap((item) => this.#topLevelConjuncts(item));
-    if (node.kind === 'call' && node.args.length === 0 && this.#analysis.of(node).temporal)
-      return this.#topLevelConjuncts(node.definition.body);
-    return [node];
   }
 
   #conjuncts(named: Named): NamedFormula[] {
@@ -237,11 +211,11 @@ class ModelBuilder {
   }
 
   #requireStatePredicate(node: Core, name: string, at: TlaLocation): void {
-    const { next, temporal } = this.#analysis.of(node);
-    if (next.size + Number(temporal) === 0) return;
+    const level = levelOf(node);
+    if (level === 'constant' || level === 'state') return;
     throw new TlaError(
       'meaning',
-      `${name} is no invariant, as it ${temporal ? 'is a temporal formula' : 'has primed variables'}: put it under PROPERTY`,
+      `${name} is no invariant, as it ${level === 'temporal' ? 'is a temporal formula' : 'has primed variables'}: put it under PROPERTY`,
       at,
     );
   }
@@ -252,16 +226,23 @@ class ModelBuilder {
     const steps: NamedFormula[] = [];
     const temporal: NamedFormula[] = [];
     for (const named of this.#config.properties)
-      for (const node of this.#topLevelConjuncts(this.#resolveName(named))) {
+      for (const node of conjunctsOf(this.#resolveName(named))) {
         const { name } = named;
-        if (!this.#analysis.of(node).temporal) initial.push({ name, node });
-        else if (node.kind === 'always' && node.body.kind === 'box')
-          steps.push({ name, node: node.body });
-        else if (node.kind === 'always' && !this.#analysis.of(node.body).temporal) {
-          this.#requireStatePredicate(node.body, name, named.at);
-          invariants.push({ name, node: node.body });
-        } else temporal.push({ name, node });
+        const [level, always] = [levelOf(node), operandOfAlways(node)];
+        if (level === 'action') throw loneAction(named, node);
+        if (level !== 'temporal') initial.push({ name, node });
+        else if (always === undefined || levelOf(always) === 'temporal')
+          temporal.push({ name, node });
+        else (levelOf(always) === 'action' ? steps : invariants).push({ name, node: always });
       }
     return { invariants, initial, steps, temporal };
   }
+}
+
+function loneAction({ name }: Named, { at }: Core): TlaError {
+  return new TlaError(
+    'meaning',
+    `${name} has an action where a temporal formula belongs: write [][A]_vars`,
+    at,
+  );
 }

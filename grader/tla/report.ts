@@ -14,6 +14,7 @@ const LIMITS: Readonly<Record<Limit, string>> = {
   time: 'the time is up',
   memory: 'the memory is used up',
   random: 'random behaviours were looked at, not all',
+  exit: 'the specification has ended the search with TLCSet("exit", TRUE)',
 };
 
 export function formatCounts({ distinct, generated, depth, seconds }: CheckSummary): string {
@@ -91,13 +92,20 @@ export function formatTrace(trace: Trace, variables: readonly string[]): string[
 }
 
 function formatStep(
-  { action, values }: Step,
+  { action, values, alias }: Step,
   before: Step | undefined,
   index: number,
   variables: readonly string[],
 ): string[] {
   const head = `${`${index + 1}`.padStart(4)}  ${before === undefined ? 'begins' : formatAction(action)}`;
-  const changes = changesBetween(variables, before?.values, values);
+  const changes =
+    alias === undefined
+      ? changesBetween(variables, before?.values, values)
+      : changesBetween(
+          alias.names,
+          `${before?.alias?.names}` === `${alias.names}` ? before?.alias?.values : undefined,
+          alias.values,
+        );
   const width = Math.min(24, Math.max(0, ...changes.map(({ what }) => what.length)));
   const lines = changes.map(({ what, text }) => `        ${what.padEnd(width)}  ${text}`);
   return [head, ...(lines.length === 0 ? ['        nothing changes'] : lines)];
@@ -144,6 +152,9 @@ const locationJson = ({ source, line, column }: TlaLocation) => ({
   column,
 });
 
+const fieldsJson = (names: readonly string[], values: Step['values']) =>
+  Object.fromEntries(names.map((name, i) => [name, formatUntruncated(values[i])]));
+
 function errorJson({ message, place, kind }: TlaError) {
   return { kind, message, ...(place === undefined ? {} : locationJson(place)) };
 }
@@ -157,11 +168,12 @@ export function resultJson(result: CheckSummary): object {
     return { verdict: 'undecided', limit: outcome.limit, ...counts, notes };
   const { finding } = outcome;
   const { steps, loopsTo } = finding.trace;
-  const trace = steps.map(({ action, values }) => ({
+  const trace = steps.map(({ action, values, alias }) => ({
     ...(action === undefined
       ? {}
       : { action: action.name, arguments: action.args, at: locationJson(action.at) }),
-    state: Object.fromEntries(variables.map((name, i) => [name, formatUntruncated(values[i])])),
+    state: fieldsJson(variables, values),
+    ...(alias && { alias: fieldsJson(alias.names, alias.values) }),
   }));
   const loop = loopsTo === undefined ? {} : { loopsTo: loopsTo + 1 };
   if (finding.kind === 'error')

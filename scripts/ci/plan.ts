@@ -192,6 +192,9 @@ function graderSuites(): Suite[] {
     suite('fuzz', npm('fuzz'), {
       paths: ['grader/checkers', 'grader/testing/histories', 'grader/course', 'grader/text'],
     }),
+    suite('tla', npm('ts', 'scripts/verify/tla-generated.ts --count 20000'), {
+      paths: ['grader/tla', 'scripts/verify/tla-generated.ts'],
+    }),
     suite('repeatability', npm('bench', 'repeat memory'), {
       paths: [...SIMULATOR, 'grader/grading'],
     }),

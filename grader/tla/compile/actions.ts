@@ -5,11 +5,11 @@
  */
 
 import { TlaError } from '../errors.ts';
-import type { Core, CoreOf, Definition, Local } from '../semantic/core.ts';
-import { EQUAL, IN } from '../stdlib/language.ts';
+import type { Core, CoreOf } from '../semantic/core.ts';
+import { dependenciesOf, levelOf } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
-import type { AssignmentCompiler } from './assignments.ts';
-import type { BindingCompiler } from './bindings.ts';
+import { type AssignmentCompiler, canAssign } from './assignments.ts';
+import type { BindingCompiler, InlinedCall } from './bindings.ts';
 import { Env, type Fragment, type JsExpression, type Mode } from './code.ts';
 import {
   type ActionContext,
@@ -23,7 +23,7 @@ import type { Emitter } from './emitter.ts';
 import type { ExpressionCompiler } from './expressions.ts';
 import type { EnabledCompiler } from './interfaces.ts';
 import type { MultiplicityCompiler } from './multiplicity.ts';
-import { variableOf } from './variables.ts';
+import { targetOf } from './variables.ts';
 
 interface Setup {
   readonly emitter: Emitter;
@@ -62,15 +62,9 @@ export class ActionCompiler implements EnabledCompiler {
   }
 
   /** Whether an expression refers to the state that is being built. */
-  dependsOnNewState(node: Core, env: Env, context: ActionContext): boolean {
-    const { current, next, locals } = this.#analysis.of(node);
-    if (next.size > 0 || (context.isInit && current.size > 0)) return true;
-    return [...locals].some((local) => {
-      const binding = env.find(local);
-      if (binding?.kind !== 'expression') return false;
-      const inner = this.#analysis.of(binding.node);
-      return inner.current.size > 0 || this.dependsOnNewState(binding.node, binding.env, context);
-    });
+  #dependsOnNewState(node: Core, env: Env, context: ActionContext): boolean {
+    const level = levelOf(node, env);
+    return context.isInit ? level !== 'constant' : level === 'action';
   }
 
   compileAction(
@@ -81,9 +75,9 @@ export class ActionCompiler implements EnabledCompiler {
     then: Continuation,
   ): Fragment {
     // Once every variable is assigned, the rest of the action is only a test.
-    if (!/[-?]/.test(status))
+    if (!/[-?]/.test(status) && context.instance === undefined)
       return this.#assignments.compileTest(node, env, status, context, then);
-    if (!this.dependsOnNewState(node, env, context))
+    if (!this.#dependsOnNewState(node, env, context))
       return this.#guard(node, env, status, context, then);
     switch (node.kind) {
       case 'and': {
@@ -133,7 +127,9 @@ export class ActionCompiler implements EnabledCompiler {
           ? this.#forAll(node, env, status, context, then)
           : this.#exists(node, env, status, context, then);
       case 'call':
-        return this.#inlineCall(node, env, status, context, then);
+        return this.#analysis.isRecursive(node.definition)
+          ? this.#recursiveAction(node, env, status, context, then)
+          : this.#inline({ callee: node.definition, args: node.args, env }, status, context, then);
       case 'local': {
         const binding = env.find(node.local);
         if (binding?.kind !== 'expression') break;
@@ -142,15 +138,13 @@ export class ActionCompiler implements EnabledCompiler {
       case 'invoke': {
         const binding = env.find(node.local);
         if (binding?.kind !== 'expression' || binding.node.kind !== 'operator') break;
-        const out: Fragment[] = [];
-        const { params, body } = binding.node;
-        const inner = this.#bindArguments(params, node.args, env, context, out, binding.env);
-        return ['{', out, this.compileAction(body, inner, status, context, then), '}'];
+        const call = { callee: binding.node, args: node.args, env, calleeEnv: binding.env };
+        return this.#inline(call, status, context, then);
       }
       case 'apply':
         return this.#application(node, env, status, context, then);
       case 'primitive':
-        if (node.primitive === EQUAL || node.primitive === IN)
+        if (canAssign(node.primitive))
           return this.#assignments.compileAssignment(node, env, status, context, then);
         break;
       case 'unchanged':
@@ -178,7 +172,7 @@ export class ActionCompiler implements EnabledCompiler {
             modeOf(context),
             out,
           );
-          return [out, `if(!${same}){`, then(after), '}'];
+          return ['{', out, `if(!${same}){`, then(after), '}}'];
         });
       case 'compose':
         return this.#composition(node as CoreOf<'compose'>, env, status, context, then);
@@ -190,12 +184,13 @@ export class ActionCompiler implements EnabledCompiler {
 
   compileEnabled(node: CoreOf<'enabled'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const js = this.#emitter.freshName('t');
-    const context: ActionContext = { isInit: false, isEnabledCheck: true };
+    const { instance } = node;
+    const context: ActionContext = { isInit: false, isEnabledCheck: true, instance };
     const body = this.compileAction(node.body, env, this.unassigned, context, () => 'return true;');
     // Save and restore the enclosing states. Under a prime, the action starts from the next state.
     const isPrimed = mode === 'partialNext' || mode === 'completeNext' || mode === 'enabledNext';
     const saved = this.#emitter.freshName('s');
-    out.push(`const ${saved}=${isPrimed ? 'advance' : 'suspend'}();`);
+    out.push(`const ${saved}=${isPrimed ? 'advance' : 'suspend'}(${instance ?? 0});`);
     out.push(`const ${js}=(()=>{`, body, `return false;})();resume(${saved});`);
     return { js, type: 'boolean', simple: true };
   }
@@ -227,7 +222,7 @@ export class ActionCompiler implements EnabledCompiler {
   ): Fragment {
     const out: Fragment[] = [];
     const mode = modeOf(context);
-    if (!this.#multiplicity.canBranch(node)) {
+    if (!this.#multiplicity.canBranch(node, env)) {
       if (node.kind === 'literal' && node.value === true) return then(status);
       return [
         '{',
@@ -301,27 +296,24 @@ export class ActionCompiler implements EnabledCompiler {
     context: ActionContext,
     then: Continuation,
   ): Fragment {
-    const [binder, ...others] = node.binders;
-    if (binder === undefined || others.length > 0 || !('name' in binder.pattern))
-      return this.#assignments.compileTest(node, env, status, context, then);
     const out: Fragment[] = [];
-    const set = this.#expressions.compileValue(binder.set, env, modeOf(context), out);
+    const sets = node.binders.map(
+      ({ set }) => this.#expressions.compileValue(set, env, modeOf(context), out).js,
+    );
     const [list, step, at, item] = ['l', 'g', 'i', 'x'].map((prefix) =>
       this.#emitter.freshName(prefix),
     );
-    const { next, current } = this.#analysis.of(node.body);
+    const { next, current } = dependenciesOf(node.body, env);
     const changed = context.isInit ? current : next;
     const maybeAssigned = [...status]
       .map((known, i) => (changed.has(i) && known !== '=' ? '?' : known))
       .join('');
     const inner: Fragment[] = [];
-    const scope = this.#emitter.openScope(inner);
-    const outerEnv = env.with(binder.pattern, {
-      kind: 'value',
-      js: item as string,
-      type: 'any',
-      scope,
-    });
+    const outerEnv = node.binders.reduce((bound, { pattern }, i) => {
+      const element = this.#emitter.freshName('x');
+      inner.push(`const ${element}=${item}[${i}];`);
+      return this.#bindings.bindPattern(pattern, element, bound, inner);
+    }, env);
     const proceed = context.isEnabledCheck
       ? `if(${step}(${at}+1))return true;`
       : `${step}(${at}+1);`;
@@ -329,7 +321,7 @@ export class ActionCompiler implements EnabledCompiler {
     return [
       '{',
       out,
-      `const ${list}=[...elementsOf(${set.js})];const ${step}=(${at})=>{`,
+      `const ${list}=combinations([${sets}]);const ${step}=(${at})=>{`,
       `if(${at}===${list}.length){`,
       then(maybeAssigned),
       `}else{const ${item}=${list}[${at}];`,
@@ -339,41 +331,21 @@ export class ActionCompiler implements EnabledCompiler {
     ];
   }
 
-  #bindArguments(
-    params: readonly Local[],
-    args: readonly Core[],
-    env: Env,
-    context: ActionContext,
-    out: Fragment[],
-    outerEnv: Env,
-    definition?: Definition,
-  ): Env {
-    let inner = outerEnv;
-    params.forEach((param, i) => {
-      const arg = args[i] as Core;
-      // An argument is passed by name if it refers to the new state or may be assigned.
-      const isByName =
-        this.dependsOnNewState(arg, env, context) || variableOf(arg, env) !== undefined;
-      inner = isByName
-        ? inner.with(param, { kind: 'expression', node: arg, env })
-        : this.#bindings.bindArgument(param, arg, env, modeOf(context), out, inner, definition);
-    });
-    return inner;
-  }
-
-  #inlineCall(
-    node: CoreOf<'call'>,
-    env: Env,
+  #inline(
+    call: InlinedCall,
     status: AssignmentStatus,
     context: ActionContext,
     then: Continuation,
   ): Fragment {
-    const { definition, args } = node;
-    if (this.#analysis.isRecursive(definition))
-      return this.#recursiveAction(node, env, status, context, then);
+    const { env, callee } = call;
+    // Such an argument may assign or be assigned, or may have ways that are counted.
+    const isByName = (arg: Core) =>
+      this.#dependsOnNewState(arg, env, context) ||
+      targetOf(arg, env) !== undefined ||
+      this.#multiplicity.canBranch(arg, env);
     const out: Fragment[] = [];
-    const inner = this.#bindArguments(definition.params, args, env, context, out, env, definition);
-    return ['{', out, this.compileAction(definition.body, inner, status, context, then), '}'];
+    const inner = this.#bindings.bindArguments({ ...call, isByName }, modeOf(context), out);
+    return ['{', out, this.compileAction(callee.body, inner, status, context, then), '}'];
   }
 
   /**
@@ -388,13 +360,8 @@ export class ActionCompiler implements EnabledCompiler {
     then: Continuation,
   ): Fragment {
     const { definition, args } = node;
-    if (this.#bindings.mustInline(definition, args, env))
-      throw new TlaError(
-        'meaning',
-        `${definition.name} uses itself and primes a parameter, which is not supported`,
-        node.at,
-      );
-    const { current, next } = this.#analysis.definition(definition);
+    this.#bindings.requireValueArguments(node, env);
+    const { current, next } = dependenciesOf(node, env);
     const changed = context.isInit ? current : next;
     const markMaybeAssigned = (before: AssignmentStatus) =>
       [...before].map((known, i) => (changed.has(i) ? '?' : known)).join('');
@@ -407,7 +374,7 @@ export class ActionCompiler implements EnabledCompiler {
       mode,
       out,
     );
-    const kind = `act:${mode}:${convention}`;
+    const kind = `act:${mode}:${convention}:${context.instance}:${[...changed]}`;
     const name = this.#definitions.declareFunction(definition, kind, env, (functionName, scope) => {
       const body: Fragment[] = [];
       const outerEnv = scope === this.#emitter.globals ? Env.EMPTY : env;
@@ -443,18 +410,17 @@ export class ActionCompiler implements EnabledCompiler {
     context: ActionContext,
     then: Continuation,
   ): Fragment {
-    const rule = node.of.kind === 'call' ? node.of.definition.body : node.of;
-    if (rule.kind !== 'function' || rule.self !== undefined || !('name' in rule.binder.pattern))
+    const { of, argument } = node;
+    const rule = of.kind === 'call' && of.args.length === 0 ? of.definition.body : of;
+    if (rule.kind !== 'function' || rule.self !== undefined)
       return this.#assignments.compileTest(node, env, status, context, then);
     const out: Fragment[] = [];
-    const inner = this.#bindArguments(
-      [rule.binder.pattern],
-      [node.argument],
-      env,
-      context,
-      out,
-      env,
-    );
+    const [key, domain] = [argument, rule.binder.set].map((part) => {
+      const value = this.#expressions.compileValue(part, env, modeOf(context), out);
+      return this.#emitter.toTemporary(value, out).js;
+    }) as [string, string];
+    out.push(`requireInDomain(${key},${domain});`);
+    const inner = this.#bindings.bindPattern(rule.binder.pattern, key, env, out);
     return ['{', out, this.compileAction(rule.body, inner, status, context, then), '}'];
   }
 

@@ -1,10 +1,14 @@
 /**
- * Compiles the leaves of an action: `x' = e`, `x' \in S`, UNCHANGED and plain tests. As in TLC, the
- * first three assign a variable that has no next value yet, and otherwise test it.
+ * Compiles the leaves of an action: `x' = e`, `x' \in S`, `x' \subseteq S`, UNCHANGED and plain
+ * tests. As in TLC, all but the last assign a variable that has no next value yet, and otherwise
+ * test it.
  */
 
-import type { Core, CoreOf } from '../semantic/core.ts';
-import { EQUAL, IN } from '../stdlib/language.ts';
+import type { Core, CoreOf, Primitive } from '../semantic/core.ts';
+import { levelOf } from '../semantic/levels.ts';
+import { EQUAL, IN, POWER_SET, SUBSET_OF } from '../stdlib/language.ts';
+import type { Analysis } from './analysis.ts';
+import type { BindingCompiler } from './bindings.ts';
 import type { Env, Fragment } from './code.ts';
 import {
   type ActionContext,
@@ -16,19 +20,35 @@ import {
 } from './continuations.ts';
 import type { Emitter } from './emitter.ts';
 import type { ExpressionCompiler } from './expressions.ts';
-import { primedVariableOf, variableOf } from './variables.ts';
+import { primedTargetOf, type Target, targetOf } from './variables.ts';
 
 interface Setup {
   readonly emitter: Emitter;
+  readonly analysis: Analysis;
+  readonly bindings: BindingCompiler;
   readonly expressions: ExpressionCompiler;
+}
+
+/** The code of the new value, or of the set of all possible ones. */
+interface Assigned {
+  readonly js: string;
+  readonly isSet: boolean;
+}
+
+export function canAssign(primitive: Primitive): boolean {
+  return primitive === EQUAL || primitive === IN || primitive === SUBSET_OF;
 }
 
 export class AssignmentCompiler {
   readonly #emitter: Emitter;
+  readonly #analysis: Analysis;
+  readonly #bindings: BindingCompiler;
   readonly #expressions: ExpressionCompiler;
 
   constructor(setup: Setup) {
     this.#emitter = setup.emitter;
+    this.#analysis = setup.analysis;
+    this.#bindings = setup.bindings;
     this.#expressions = setup.expressions;
   }
 
@@ -45,7 +65,7 @@ export class AssignmentCompiler {
     return ['{', out, `if(${test}){`, then(status), '}}'];
   }
 
-  /** Compiles `x' = e` or `x' \in S`. */
+  /** Compiles an operator that `canAssign`. */
   compileAssignment(
     node: CoreOf<'primitive'>,
     env: Env,
@@ -53,49 +73,21 @@ export class AssignmentCompiler {
     context: ActionContext,
     then: Continuation,
   ): Fragment {
+    const { primitive, at } = node;
     const [left, right] = node.args as [Core, Core];
-    const slot =
-      left.kind === 'prime' && context.isEnabledCheck ? this.#slotOf(left.body, env) : undefined;
-    if (slot !== undefined) {
-      const out: Fragment[] = [];
-      const value = this.#emitter.toTemporary(
-        this.#expressions.compileValue(right, env, 'enabledCurrent', out),
-        out,
-      ).js;
-      return [
-        '{',
-        out,
-        this.#assignSlot(slot, value, node.primitive === IN, status, context, then),
-        '}',
-      ];
-    }
-    const index = context.isInit ? variableOf(left, env) : primedVariableOf(left, env);
-    if (index === undefined || status[index] === '=')
+    const target = context.isInit
+      ? targetOf(left, env)
+      : primedTargetOf(left, env, context.instance);
+    if (target === undefined || (typeof target === 'number' && status[target] === '='))
       return this.compileTest(node, env, status, context, then);
-    const mode = modeOf(context);
+    const source: Core =
+      primitive === SUBSET_OF
+        ? { kind: 'primitive', primitive: POWER_SET, args: [right], at }
+        : right;
     const out: Fragment[] = [];
-    const value = this.#expressions.compileValue(right, env, mode, out);
-    const variable = `n${index}`;
-    const after = withStatus(status, index, '=');
-    const assign = (rest: Fragment): Fragment =>
-      node.primitive === EQUAL
-        ? [`${variable}=${value.js};`, rest, `${variable}=undefined;`]
-        : [this.#emitter.openLoop(variable, value.js), rest, `}${variable}=undefined;`];
-    if (status[index] === '-') return ['{', out, assign(then(after)), '}'];
-    const rest = shareContinuation(this.#emitter, context, then);
-    const known = this.#emitter.toTemporary(value, out).js;
-    const holds =
-      node.primitive === EQUAL ? `equal(${variable},${known})` : `asSet(${known}).has(${variable})`;
-    const code = [
-      `if(${variable}===undefined){`,
-      node.primitive === EQUAL
-        ? [`${variable}=${known};`, rest.proceed(after), `${variable}=undefined;`]
-        : [this.#emitter.openLoop(variable, known), rest.proceed(after), `}${variable}=undefined;`],
-      `}else if(${holds}){`,
-      rest.proceed(after),
-      '}',
-    ];
-    return ['{', out, rest.finish(), code, '}'];
+    const { js } = this.#expressions.compileValue(source, env, modeOf(context), out);
+    const assigned = { js, isSet: primitive !== EQUAL };
+    return ['{', out, this.#assign(target, assigned, status, context, then), '}'];
   }
 
   compileUnchanged(
@@ -105,31 +97,16 @@ export class AssignmentCompiler {
     context: ActionContext,
     then: Continuation,
   ): Fragment {
-    const slot = context.isEnabledCheck ? this.#slotOf(node, env) : undefined;
-    if (slot !== undefined) {
-      const out: Fragment[] = [];
-      const value = this.#emitter.toTemporary(
-        this.#expressions.compileValue(node, env, 'enabledCurrent', out),
-        out,
-      ).js;
-      return ['{', out, this.#assignSlot(slot, value, false, status, context, then), '}'];
-    }
-    const index = variableOf(node, env);
-    if (index !== undefined) {
-      const variable = `n${index}`;
-      const after = withStatus(status, index, '=');
-      if (status[index] === '-')
-        return [`${variable}=v${index};`, then(after), `${variable}=undefined;`];
-      if (status[index] === '=') return [`if(equal(${variable},v${index})){`, then(status), '}'];
-      const rest = shareContinuation(this.#emitter, context, then);
-      const code = [
-        `if(${variable}===undefined){${variable}=v${index};`,
-        rest.proceed(after),
-        `${variable}=undefined;}else if(equal(${variable},v${index})){`,
-        rest.proceed(after),
-        '}',
-      ];
-      return ['{', rest.finish(), code, '}'];
+    const mode = modeOf(context);
+    const out: Fragment[] = [];
+    const target = targetOf(node, env, context.instance);
+    if (target !== undefined) {
+      const js =
+        typeof target === 'number'
+          ? `v${target}`
+          : this.#expressions.compileValue(node, env, mode, out).js;
+      const code = this.#assign(target, { js, isSet: false }, status, context, then);
+      return out.length === 0 ? code : ['{', out, code, '}'];
     }
     if (node.kind === 'tuple') {
       const from = (i: number, known: AssignmentStatus): Fragment => {
@@ -140,45 +117,50 @@ export class AssignmentCompiler {
       };
       return from(0, status);
     }
-    if (node.kind === 'call' && node.args.length === 0)
-      return this.compileUnchanged(node.definition.body, env, status, context, then);
-    if (node.kind === 'local') {
-      const binding = env.find(node.local);
-      if (binding?.kind === 'expression')
-        return this.compileUnchanged(binding.node, binding.env, status, context, then);
+    if (levelOf(node, env) === 'constant') return then(status);
+    if (node.kind === 'call' && !this.#analysis.isRecursive(node.definition)) {
+      const { params, body } = node.definition;
+      return this.compileUnchanged(
+        body,
+        env.withNamed(params, node.args, env),
+        status,
+        context,
+        then,
+      );
     }
-    const out: Fragment[] = [];
-    const same = this.#expressions.compileUnchanged(node, env, modeOf(context), out);
+    if (node.kind === 'let') {
+      const inner = this.#bindings.bindLet(node, env, mode, out);
+      return ['{', out, this.compileUnchanged(node.body, inner, status, context, then), '}'];
+    }
+    const argument = node.kind === 'local' ? env.argumentOf(node.local) : undefined;
+    if (argument !== undefined)
+      return this.compileUnchanged(argument.node, argument.env, status, context, then);
+    const same = this.#expressions.compileUnchanged(node, env, mode, out);
     return ['{', out, `if(${same}){`, then(status), '}}'];
   }
 
-  /** Under ENABLED, the slot of the instantiated module's variable that an expression denotes. */
-  #slotOf(node: Core, env: Env): string | undefined {
-    if (node.kind === 'call' && node.definition.isVariable && node.args.length === 0)
-      return variableOf(node, env) === undefined ? this.#emitter.slot(node.definition) : undefined;
-    if (node.kind !== 'local') return undefined;
-    const binding = env.find(node.local);
-    return binding?.kind === 'expression' ? this.#slotOf(binding.node, binding.env) : undefined;
-  }
-
-  /** Assigns a slot, or tests it if it is already assigned. */
-  #assignSlot(
-    slot: string,
-    value: string,
-    isSet: boolean,
+  #assign(
+    target: Target,
+    { js, isSet }: Assigned,
     status: AssignmentStatus,
     context: ActionContext,
     then: Continuation,
   ): Fragment {
+    const isVariable = typeof target === 'number';
+    const name = isVariable ? `n${target}` : this.#emitter.slot(target);
+    const after = isVariable ? withStatus(status, target, '=') : status;
+    const assign = (rest: Fragment): Fragment =>
+      isSet
+        ? [this.#emitter.openLoop(name, js), rest, `}${name}=undefined;`]
+        : [`${name}=${js};`, rest, `${name}=undefined;`];
+    const holds = isSet ? `asSet(${js}).has(${name})` : `equal(${name},${js})`;
+    if (isVariable && status[target] === '-') return assign(then(after));
+    if (isVariable && status[target] === '=') return [`if(${holds}){`, then(after), '}'];
     const rest = shareContinuation(this.#emitter, context, then);
     const code = [
-      `if(${slot}===undefined){`,
-      isSet ? this.#emitter.openLoop(slot, value) : `${slot}=${value};{`,
-      rest.proceed(status),
-      `}${slot}=undefined;}else if(${isSet ? `asSet(${value}).has(${slot})` : `equal(${slot},${value})`}){`,
-      rest.proceed(status),
-      '}',
+      [`if(${name}===undefined){`, assign(rest.proceed(after))],
+      [`}else if(${holds}){`, rest.proceed(after), '}'],
     ];
-    return [rest.finish(), code];
+    return ['{', rest.finish(), code, '}'];
   }
 }

@@ -9,11 +9,18 @@ import {
   type Core,
   type CoreOf,
   type Definition,
-  type Local,
   type Pattern,
   partsOf,
 } from '../semantic/core.ts';
-import { type Analysis, type FormulaDependencies, isClosed } from './analysis.ts';
+import {
+  argumentsByName,
+  type Callee,
+  type Dependencies,
+  dependenciesOf,
+  dependenciesOfBody,
+  isClosed,
+} from '../semantic/levels.ts';
+import type { Analysis } from './analysis.ts';
 import type { Env, Fragment, Mode } from './code.ts';
 import type { Emitter } from './emitter.ts';
 import type { ValueCompiler } from './interfaces.ts';
@@ -25,6 +32,18 @@ interface Setup {
   readonly emitter: Emitter;
   readonly analysis: Analysis;
   readonly expressions: ValueCompiler;
+}
+
+/** An application of an operator whose body is compiled in place. */
+export interface InlinedCall {
+  readonly callee: Callee;
+  readonly args: readonly Core[];
+  /** The environment of the arguments. */
+  readonly env: Env;
+  /** The environment of a LAMBDA; that of the arguments by default. */
+  readonly calleeEnv?: Env;
+  /** Selects further arguments to pass by name. */
+  readonly isByName?: (arg: Core) => boolean;
 }
 
 export class BindingCompiler {
@@ -46,7 +65,7 @@ export class BindingCompiler {
     const forwardsParams = (args: readonly Core[]) =>
       args.length === params.length &&
       args.every((arg, i) => arg.kind === 'local' && arg.local === params[i]);
-    if (body.kind === 'primitive' && forwardsParams(body.args))
+    if (body.kind === 'primitive' && !body.primitive.readsLevel && forwardsParams(body.args))
       return this.#emitter.constant(body.primitive.run);
     if (body.kind === 'invoke' && forwardsParams(body.args)) {
       const binding = env.find(body.local);
@@ -104,30 +123,22 @@ export class BindingCompiler {
     return name;
   }
 
-  /** Binds a parameter of an inlined operator: compiles `arg` in `env`, and extends `inner`. */
-  bindArgument(
-    param: Local,
-    arg: Core,
-    env: Env,
-    mode: Mode,
-    out: Fragment[],
-    inner: Env,
-    definition?: Definition,
-  ): Env {
-    const primed = definition !== undefined && this.#analysis.primedParams(definition).has(param);
-    if (param.arity > 0 || (primed && this.#dependsOnState(arg, env)))
-      return inner.with(param, { kind: 'expression', node: arg, env });
-    const strict = definition === undefined || this.#analysis.isStrict(definition, param);
-    if (this.#isTrivial(arg, env, mode) || strict) {
-      const code = this.#emitter.toTemporary(
-        this.#expressions.compileValue(arg, env, mode, out),
-        out,
-      );
-      const scope = this.#emitter.openScope(out);
-      return inner.with(param, { kind: 'value', js: code.js, type: code.type, scope });
-    }
-    const js = this.#compileThunk(arg, env, mode, out);
-    return inner.with(param, { kind: 'lazy', js, scope: this.#emitter.openScope(out) });
+  /** Binds the parameters of an inlined operator, and returns the environment of its body. */
+  bindArguments(call: InlinedCall, mode: Mode, out: Fragment[]): Env {
+    const { callee, args, env, calleeEnv = env, isByName } = call;
+    const byName = argumentsByName(callee, args, env, calleeEnv);
+    return callee.params.reduce((inner, param, i) => {
+      const arg = args[i] as Core;
+      if (param.arity > 0 || byName[i] || isByName?.(arg))
+        return inner.with(param, { kind: 'expression', node: arg, env });
+      if (!this.#isTrivial(arg, env, mode) && !this.#analysis.isStrict(callee, param)) {
+        const js = this.#compileThunk(arg, env, mode, out);
+        return inner.with(param, { kind: 'lazy', js, scope: this.#emitter.openScope(out) });
+      }
+      const value = this.#expressions.compileValue(arg, env, mode, out);
+      const { js, type } = this.#emitter.toTemporary(value, out);
+      return inner.with(param, { kind: 'value', js, type, scope: this.#emitter.openScope(out) });
+    }, calleeEnv);
   }
 
   /** Returns the parameter names of a generated function and the environment of its body. */
@@ -153,25 +164,31 @@ export class BindingCompiler {
     return { names, inner };
   }
 
-  #dependsOnState(node: Core, env: Env): boolean {
-    const { current, next, locals } = this.#analysis.of(node);
-    if (current.size + next.size > 0) return true;
-    return [...locals].some((local) => {
-      const binding = env.find(local);
-      return binding?.kind === 'expression' && this.#dependsOnState(binding.node, binding.env);
-    });
+  /**
+   * Whether a call must be inlined, because the definition uses something that is passed by name.
+   * @throws {TlaError} if it must, and is recursive
+   */
+  mustInline(call: CoreOf<'call'>, env: Env): boolean {
+    const { definition, args } = call;
+    if (this.#analysis.isRecursive(definition)) {
+      this.requireValueArguments(call, env);
+      return false;
+    }
+    return (
+      argumentsByName(definition, args, env).includes(true) ||
+      [...dependenciesOfBody(definition).locals].some((local) => env.argumentOf(local))
+    );
   }
 
-  /** Whether a call must be inlined, because the definition uses something passed by name. */
-  mustInline(definition: Definition, args: readonly Core[], env: Env): boolean {
-    const primed = this.#analysis.primedParams(definition);
-    if (primed.size > 0)
-      for (let i = 0; i < args.length; i++)
-        if (primed.has(definition.params[i] as Local) && this.#dependsOnState(args[i] as Core, env))
-          return true;
-    for (const local of this.#analysis.definition(definition).locals)
-      if (env.find(local)?.kind === 'expression') return true;
-    return false;
+  /** @throws {TlaError} if a call of a recursive definition needs an argument by name */
+  requireValueArguments({ definition, args, at }: CoreOf<'call'>, env: Env): void {
+    const param = definition.params[argumentsByName(definition, args, env).indexOf(true)];
+    if (param === undefined) return;
+    throw new TlaError(
+      'meaning',
+      `${definition.name} is recursive and has its parameter ${param.name} under a prime or ENABLED, which is not supported`,
+      at,
+    );
   }
 
   /** Whether an expression is cheap and cannot fail, so that it may be evaluated eagerly. */
@@ -186,8 +203,10 @@ export class BindingCompiler {
         if (binding?.kind === 'expression') return this.#isTrivial(binding.node, binding.env, mode);
         return binding?.kind === 'value';
       }
-      case 'call':
-        return env.find(node.definition)?.kind === 'letValue';
+      case 'call': {
+        const bound = env.find(node.definition);
+        return bound?.kind === 'letValue' && bound.mode === mode;
+      }
       case 'tuple':
         return node.items.every((item) => this.#isTrivial(item, env, mode));
       case 'record':
@@ -201,19 +220,20 @@ export class BindingCompiler {
   bindLet(node: CoreOf<'let'>, env: Env, mode: Mode, out: Fragment[]): Env {
     const openConstants = new Set(
       node.definitions.filter(
-        (definition) =>
-          definition.params.length === 0 && !isClosed(this.#analysis.definition(definition)),
+        (definition) => definition.params.length === 0 && !isClosed(dependenciesOfBody(definition)),
       ),
     );
+    const canMemoize = !dependenciesOf(node.body, env).shiftsState;
     let inner = env;
     const scope = this.#emitter.openScope(out);
     for (const definition of node.definitions) {
-      const dependencies = this.#analysis.definition(definition);
+      const dependencies = dependenciesOfBody(definition);
       if (isClosed(dependencies)) continue;
-      const stable = this.isStable(dependencies, inner, mode);
+      const stable = canMemoize && isStable(dependenciesOfBody(definition, inner), mode);
       if (
         openConstants.has(definition) &&
         stable &&
+        !this.#analysis.isRecursive(definition) &&
         this.#analysis.demands(node.body, definition)
       ) {
         const { js, type } = this.#emitter.toTemporary(
@@ -232,13 +252,18 @@ export class BindingCompiler {
         // A closure would be allocated each time the LET is entered.
         const js = this.#emitter.freshName('m');
         out.push(`let ${js};`);
-        inner = inner.with(definition, { kind: 'letFunction', scope, inlineCache: { js, mode } });
+        inner = inner.with(definition, {
+          kind: 'letFunction',
+          scope,
+          canMemoize,
+          inlineCache: { js, mode },
+        });
       } else if (
         openConstants.has(definition) ||
         dependencies.locals.size > 0 ||
         this.#analysis.reaches(definition, openConstants)
       )
-        inner = inner.with(definition, { kind: 'letFunction', scope });
+        inner = inner.with(definition, { kind: 'letFunction', scope, canMemoize });
     }
     return inner;
   }
@@ -253,22 +278,6 @@ export class BindingCompiler {
       return SHORT.has(node.kind) && partsOf(node).every(({ part }) => fits(part));
     };
     return fits(body);
-  }
-
-  /** Whether a value cannot change while the next state is being built. */
-  isStable(dependencies: FormulaDependencies, env: Env, mode: Mode): boolean {
-    if ((mode === 'partialNext' || mode === 'enabledNext') && dependencies.current.size > 0)
-      return false;
-    if ((mode === 'current' || mode === 'enabledCurrent') && dependencies.next.size > 0)
-      return false;
-    if (dependencies.impure) return false;
-    return [...dependencies.locals].every((local) => {
-      const binding = env.find(local);
-      return (
-        binding?.kind !== 'expression' ||
-        this.isStable(this.#analysis.of(binding.node), binding.env, mode)
-      );
-    });
   }
 
   /** Destructures the value named `js` and binds the pattern's variables. */
@@ -311,4 +320,11 @@ export class BindingCompiler {
     }
     return [[...heads, '{', body, '}'.repeat(heads.length + 1)], inner];
   }
+}
+
+/** Whether a value cannot change while the next state is being built. */
+export function isStable({ level, impure }: Dependencies, mode: Mode): boolean {
+  if (impure) return false;
+  if (mode === 'partialNext' || mode === 'enabledNext') return level === 'constant';
+  return (mode !== 'current' && mode !== 'enabledCurrent') || level !== 'action';
 }

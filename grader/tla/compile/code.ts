@@ -1,5 +1,6 @@
 /** Fragments of generated JavaScript, and the environment that maps TLA+ names to it. */
 import type { Core, Definition, Local, Type } from '../semantic/core.ts';
+import type { NamedArguments } from '../semantic/levels.ts';
 
 /** A tree of strings. An array can be extended after it is emitted, to add a declaration above. */
 export type Fragment = string | Fragment[];
@@ -81,11 +82,13 @@ export type Binding =
   | {
       readonly kind: 'letFunction';
       readonly scope: FunctionScope;
+      /** Whether its value may be kept while the LET is evaluated, in the modes that allow it. */
+      readonly canMemoize: boolean;
       readonly inlineCache?: { readonly js: string; readonly mode: Mode };
     };
 
 /** An immutable environment: a linked list of bindings. */
-export class Env {
+export class Env implements NamedArguments {
   static readonly EMPTY = new Env();
   readonly #parent: Env | undefined;
   readonly #key: Local | Definition | undefined;
@@ -99,6 +102,19 @@ export class Env {
 
   with(key: Local | Definition, binding: Binding): Env {
     return new Env(this, key, binding);
+  }
+
+  /** Binds parameters by name to arguments that are written in `env`. */
+  withNamed(params: readonly Local[], args: readonly Core[], env: Env): Env {
+    return params.reduce<Env>(
+      (inner, param, i) => inner.with(param, { kind: 'expression', node: args[i] as Core, env }),
+      this,
+    );
+  }
+
+  argumentOf(local: Local): { readonly node: Core; readonly env: Env } | undefined {
+    const binding = this.find(local);
+    return binding?.kind === 'expression' ? binding : undefined;
   }
 
   find(key: Local | Definition): Binding | undefined {

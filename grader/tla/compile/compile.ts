@@ -2,10 +2,10 @@
 
 import { TlaError } from '../errors.ts';
 import type { Core } from '../semantic/core.ts';
+import { dependenciesOf } from '../semantic/levels.ts';
 import type { TlaLocation } from '../source.ts';
 import { format } from '../values/format.ts';
 import type { Value } from '../values/value.ts';
-import { Analysis } from './analysis.ts';
 import type { Effects } from './effects.ts';
 import { generate } from './generate.ts';
 import type { Action, CompiledProgram, Formula, Host, Predicate, ProgramParts } from './program.ts';
@@ -38,8 +38,7 @@ export function compile(
   host: Host,
   { trackLocations = false } = {},
 ): CompiledProgram {
-  const analysis = new Analysis();
-  const { source, constants } = generate(parts, analysis, { trackLocations });
+  const { source, constants } = generate(parts, { trackLocations });
   const incomplete = (names: readonly string[], at: TlaLocation) =>
     new TlaError(
       'evaluation',
@@ -68,11 +67,9 @@ export function compile(
   });
   const predicates = new Map<Core, Predicate>();
   [...parts.states, ...parts.steps].forEach(({ name, node }, i) => {
-    const { current, next, impure } = analysis.of(node);
+    const { current, impure } = dependenciesOf(node);
     const reads =
-      impure || next.size > 0 || i >= parts.states.length
-        ? undefined
-        : [...current].sort((a, b) => a - b);
+      impure || i >= parts.states.length ? undefined : [...current].sort((a, b) => a - b);
     predicates.set(node, {
       name,
       at: node.at,
@@ -95,7 +92,10 @@ export function compile(
       );
     },
     expressions: new Map(
-      parts.values.map((node, i) => [node, program.expressions[i] as () => Value]),
+      [...parts.values, ...parts.stateValues].map((node, i) => [
+        node,
+        program.expressions[i] as () => Value,
+      ]),
     ),
   };
 }

@@ -2,6 +2,7 @@
  * What is threaded through the compilation of an action: which variables are assigned so far, and
  * the continuation that generates the rest.
  */
+import type { Instance } from '../semantic/core.ts';
 import type { Fragment, Mode } from './code.ts';
 import type { Emitter } from './emitter.ts';
 
@@ -16,6 +17,8 @@ export interface ActionContext {
   readonly isInit: boolean;
   /** Whether the code only tests that a successor exists, and returns at the first one. */
   readonly isEnabledCheck: boolean;
+  /** Under ENABLED, the instance whose variables it quantifies over. */
+  readonly instance?: Instance | undefined;
 }
 
 function mergeStatus(a: AssignmentStatus, b: AssignmentStatus): AssignmentStatus {

@@ -3,10 +3,10 @@
  * function for each mode and calling convention in which it is used.
  */
 
-import { TlaError } from '../errors.ts';
-import type { Core, CoreOf, Definition } from '../semantic/core.ts';
+import type { CoreOf, Definition } from '../semantic/core.ts';
+import { dependenciesOfBody } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
-import type { BindingCompiler } from './bindings.ts';
+import { type BindingCompiler, isStable } from './bindings.ts';
 import { Env, type Fragment, type FunctionScope, type JsExpression, type Mode } from './code.ts';
 import type { Emitter } from './emitter.ts';
 import type { ValueCompiler } from './interfaces.ts';
@@ -18,6 +18,7 @@ interface Setup {
   readonly types: TypeInference;
   readonly bindings: BindingCompiler;
   readonly expressions: ValueCompiler;
+  readonly usesCaches: boolean;
 }
 
 export class DefinitionCompiler {
@@ -26,6 +27,7 @@ export class DefinitionCompiler {
   readonly #types: TypeInference;
   readonly #bindings: BindingCompiler;
   readonly #expressions: ValueCompiler;
+  readonly #usesCaches: boolean;
   /** Caches keyed by value id. The current and the next state share one per definition. */
   readonly #caches = new Map<Definition, string>();
 
@@ -33,19 +35,28 @@ export class DefinitionCompiler {
     this.#emitter = setup.emitter;
     this.#analysis = setup.analysis;
     this.#types = setup.types;
+    this.#usesCaches = setup.usesCaches;
     this.#bindings = setup.bindings;
     this.#expressions = setup.expressions;
   }
 
   compileCall(node: CoreOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+    const { definition } = node;
+    if (mode !== 'enabledNext' || definition.variableOf === undefined)
+      return this.#call(node, env, mode, out);
+    // Functions are shared by all ENABLEDs, so only the running one knows whose variables are free.
+    const js = this.#emitter.freshName('t');
+    const substituted: Fragment[] = [];
+    const value = this.#call(node, env, mode, substituted);
+    const free = `${this.#emitter.slot(definition)}??unset("${definition.name}")`;
+    out.push(`let ${js};if(enabledIn===${definition.variableOf})${js}=${free};else{`);
+    out.push(substituted, `${js}=${value.js};}`);
+    return { js, type: 'any', simple: true };
+  }
+
+  #call(node: CoreOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { definition, args } = node;
     const type = this.#types.typeOf(node);
-    if (mode === 'enabledNext' && definition.isVariable && args.length === 0)
-      return {
-        js: `(${this.#emitter.slot(definition)}??unset("${definition.name}"))`,
-        type: 'any',
-        simple: false,
-      };
     const bound = env.find(definition);
     if (bound?.kind === 'letValue' && bound.mode === mode)
       return { js: bound.js, type, simple: true };
@@ -56,25 +67,8 @@ export class DefinitionCompiler {
       out.push(`if(${js}===undefined){`, first, `${js}=${value.js};}`);
       return { js, type, simple: true };
     }
-    if (this.#bindings.mustInline(definition, args, env)) {
-      if (this.#analysis.isRecursive(definition))
-        throw new TlaError(
-          'meaning',
-          `${definition.name} uses itself and primes a parameter, which is not supported`,
-          node.at,
-        );
-      let inner = env;
-      definition.params.forEach((param, i) => {
-        inner = this.#bindings.bindArgument(
-          param,
-          args[i] as Core,
-          env,
-          mode,
-          out,
-          inner,
-          definition,
-        );
-      });
+    if (this.#bindings.mustInline(node, env)) {
+      const inner = this.#bindings.bindArguments({ callee: definition, args, env }, mode, out);
       return this.#expressions.compileValue(definition.body, inner, mode, out);
     }
     const { convention, values } = this.#bindings.compileArguments(
@@ -116,10 +110,10 @@ export class DefinitionCompiler {
   }
 
   /** Merges modes that make no difference to a definition, so that they share a function. */
-  modeFor(definition: Definition, mode: Mode): Mode {
-    const { current, next } = this.#analysis.definition(definition);
-    if (current.size + next.size === 0) return 'current';
-    return (mode === 'step' || mode === 'enabledCurrent') && next.size === 0 ? 'current' : mode;
+  modeFor(definition: Definition, env: Env, mode: Mode): Mode {
+    const { level } = dependenciesOfBody(definition, env);
+    if (level === 'constant') return 'current';
+    return (mode === 'step' || mode === 'enabledCurrent') && level === 'state' ? 'current' : mode;
   }
 
   /** The outermost scope in which everything that the definition captures is visible. */
@@ -130,7 +124,7 @@ export class DefinitionCompiler {
     };
     const bound = env.find(definition);
     if (bound?.kind === 'letFunction' || bound?.kind === 'letValue') consider(bound.scope);
-    for (const local of this.#analysis.definition(definition).locals) {
+    for (const local of dependenciesOfBody(definition, env).locals) {
       const binding = env.find(local);
       if (binding !== undefined && 'scope' in binding) consider(binding.scope);
     }
@@ -138,7 +132,7 @@ export class DefinitionCompiler {
   }
 
   #functionOf(definition: Definition, convention: string, env: Env, requestedMode: Mode): string {
-    const mode = this.modeFor(definition, requestedMode);
+    const mode = this.modeFor(definition, env, requestedMode);
     return this.declareFunction(definition, `${mode}:${convention}`, env, (name, scope) => {
       const body: Fragment[] = [];
       const outerEnv = scope === this.#emitter.globals ? Env.EMPTY : env;
@@ -148,21 +142,23 @@ export class DefinitionCompiler {
         outerEnv,
         body,
       );
-      const dependencies = this.#analysis.definition(definition);
+      const dependencies = dependenciesOfBody(definition, env);
       const { js } = this.#expressions.compileValue(definition.body, inner, mode, body);
-      const isLet = env.find(definition)?.kind === 'letFunction';
+      const bound = env.find(definition);
+      const canMemoize = bound?.kind === 'letFunction' && bound.canMemoize;
       if (
+        this.#usesCaches &&
         scope === this.#emitter.globals &&
         names.length === 0 &&
         this.#analysis.isCostly(definition)
       )
         if (
-          dependencies.next.size === 0 &&
+          dependencies.level !== 'action' &&
           !dependencies.impure &&
           (mode === 'current' || mode === 'completeNext')
         )
           return this.#memoizeByState(name, definition, mode, body, js);
-      if (!isLet || names.length > 0 || !this.#bindings.isStable(dependencies, env, mode))
+      if (!canMemoize || names.length > 0 || !isStable(dependencies, mode))
         return [`function ${name}(${names}){`, body, `return ${js};}`];
       const memo = this.#emitter.freshName('m');
       return [
@@ -184,7 +180,7 @@ export class DefinitionCompiler {
     body: Fragment[],
     js: string,
   ): Fragment[] {
-    const reads = [...this.#analysis.definition(definition).current];
+    const reads = [...dependenciesOfBody(definition).current];
     const [only] = reads;
     const isCurrent = mode === 'current';
     if (reads.length === 1) {

@@ -3,10 +3,11 @@
  * results, so the search can cache them.
  */
 import type { Core } from '../semantic/core.ts';
+import { dependenciesOf, levelOf } from '../semantic/levels.ts';
 import { EQUAL, IN } from '../stdlib/language.ts';
 import type { Analysis } from './analysis.ts';
 import type { Env } from './code.ts';
-import { primedVariableOf, variableOf } from './variables.ts';
+import { primedTargetOf, targetOf } from './variables.ts';
 
 export interface Effects {
   /** Undefined if the result depends on more than the variables. */
@@ -24,43 +25,26 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
   let pure = true;
 
   const read = (part: Core, outerEnv: Env): void => {
-    const dependencies = analysis.of(part);
-    if (dependencies.impure) pure = false;
-    for (const variable of dependencies.current) reads.add(variable);
-    for (const variable of dependencies.next) readsNext.add(variable);
-    for (const local of dependencies.locals) {
-      const binding = outerEnv.find(local);
-      if (binding?.kind !== 'expression') continue;
-      read(binding.node, binding.env);
-      // The argument may be used under a prime.
-      for (const variable of analysis.of(binding.node).current) readsNext.add(variable);
-    }
-  };
-  /** Marks as written every variable whose next value is mentioned. */
-  const markWritten = (part: Core, outerEnv: Env): void => {
-    const dependencies = analysis.of(part);
-    for (const variable of dependencies.next) writes.add(variable);
-    for (const local of dependencies.locals) {
-      const binding = outerEnv.find(local);
-      if (binding?.kind !== 'expression') continue;
-      for (const variable of analysis.of(binding.node).current) writes.add(variable);
-      markWritten(binding.node, binding.env);
-    }
+    const { current, next, impure } = dependenciesOf(part, outerEnv);
+    if (impure) pure = false;
+    for (const variable of current) reads.add(variable);
+    for (const variable of next) readsNext.add(variable);
   };
   const markUnchanged = (part: Core, outerEnv: Env): void => {
-    const variable = variableOf(part, outerEnv);
-    if (variable !== undefined) unchanged.add(variable);
+    const variable = targetOf(part, outerEnv);
+    if (typeof variable === 'number') unchanged.add(variable);
     else if (part.kind === 'tuple') for (const item of part.items) markUnchanged(item, outerEnv);
-    else if (part.kind === 'call' && part.args.length === 0)
-      markUnchanged(part.definition.body, outerEnv);
-    else read(part, outerEnv);
+    else if (part.kind === 'call' && !analysis.isRecursive(part.definition)) {
+      const { body, params } = part.definition;
+      markUnchanged(body, outerEnv.withNamed(params, part.args, outerEnv));
+    } else read(part, outerEnv);
   };
-  const visit = (part: Core, outerEnv: Env, depth: number): void => {
-    if (depth > 60) {
-      pure = false;
+  const visit = (part: Core, outerEnv: Env): void => {
+    if (levelOf(part, outerEnv) !== 'action') {
+      read(part, outerEnv);
       return;
     }
-    const recurse = (inner: Core) => visit(inner, outerEnv, depth + 1);
+    const recurse = (inner: Core) => visit(inner, outerEnv);
     switch (part.kind) {
       case 'and':
       case 'or':
@@ -85,7 +69,7 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
       case 'local': {
         const binding = outerEnv.find(part.local);
         if (binding?.kind !== 'expression') return;
-        visit(binding.node, binding.env, depth + 1);
+        visit(binding.node, binding.env);
         return;
       }
       case 'quantifier':
@@ -101,24 +85,16 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
         return;
       case 'call': {
         if (analysis.isRecursive(part.definition)) break;
-        let inner = outerEnv;
-        part.definition.params.forEach((param, i) => {
-          inner = inner.with(param, {
-            kind: 'expression',
-            node: part.args[i] as Core,
-            env: outerEnv,
-          });
-        });
-        visit(part.definition.body, inner, depth + 1);
+        const inner = outerEnv.withNamed(part.definition.params, part.args, outerEnv);
+        visit(part.definition.body, inner);
         return;
       }
       case 'primitive': {
         if (part.primitive !== EQUAL && part.primitive !== IN) break;
         const [left, right] = part.args as [Core, Core];
-        const target = primedVariableOf(left, outerEnv);
-        if (target === undefined) break;
-        if (part.primitive === EQUAL && variableOf(right, outerEnv) === target)
-          unchanged.add(target);
+        const target = primedTargetOf(left, outerEnv);
+        if (typeof target !== 'number') break;
+        if (part.primitive === EQUAL && targetOf(right, outerEnv) === target) unchanged.add(target);
         else {
           writes.add(target);
           read(right, outerEnv);
@@ -130,10 +106,9 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
     }
     // Any other construct may assign every variable that it mentions.
     read(part, outerEnv);
-    markWritten(part, outerEnv);
-    if (['compose', 'box', 'invoke', 'apply'].includes(part.kind)) pure = false;
+    for (const variable of dependenciesOf(part, outerEnv).next) writes.add(variable);
   };
-  visit(node, env, 0);
+  visit(node, env);
   for (const variable of unchanged)
     if (writes.has(variable) || readsNext.has(variable)) reads.add(variable);
   return {
@@ -154,5 +129,5 @@ export function guardOf(
   const { reads = [], writes } = effectsOf(node, env, analysis);
   const [variable] = reads;
   if (variable === undefined || reads.length > 1 || writes.length > 0) return undefined;
-  return analysis.of(node).next.size > 0 ? undefined : { node, variable };
+  return levelOf(node, env) === 'action' ? undefined : { node, variable };
 }

@@ -34,7 +34,6 @@ export class Emitter {
     if (name === undefined) {
       name = this.freshName('u');
       this.slots.set(definition, name);
-      this.globals.functions.push(`let ${name};\n`);
     }
     return name;
   }

@@ -27,6 +27,16 @@ interface Setup {
   readonly enabled: EnabledCompiler;
 }
 
+/** The code for the level of the state that a mode reads. It is 0 while no initial state exists. */
+const LEVEL_IN: Readonly<Record<Mode, string>> = {
+  current: 'level()',
+  step: 'level()',
+  enabledCurrent: 'level()',
+  partialNext: 'level()&&level()+1',
+  completeNext: 'level()+1',
+  enabledNext: 'level()+1',
+};
+
 export class ExpressionCompiler implements ValueCompiler {
   readonly #emitter: Emitter;
   readonly #analysis: Analysis;
@@ -149,10 +159,8 @@ export class ExpressionCompiler implements ValueCompiler {
           return typed(`${binding.js}(${node.args.map((arg) => compilePart(arg).js)})`);
         if (binding?.kind !== 'expression' || binding.node.kind !== 'operator')
           return failUnbound(node.local, node.at);
-        let inner = binding.env;
-        binding.node.params.forEach((param, i) => {
-          inner = this.#bindings.bindArgument(param, node.args[i] as Core, env, mode, out, inner);
-        });
+        const call = { callee: binding.node, args: node.args, env, calleeEnv: binding.env };
+        const inner = this.#bindings.bindArguments(call, mode, out);
         return this.compileValue(binding.node.body, inner, mode, out);
       }
       case 'operator':
@@ -275,7 +283,7 @@ export class ExpressionCompiler implements ValueCompiler {
         return typed(js, true);
       }
       case 'enabled':
-        return this.#enabled.compileEnabled(node as CoreOf<'enabled'>, env, mode, out);
+        return this.#enabled.compileEnabled(node, env, mode, out);
       case 'compose':
         return this.#failure('\\cdot can only be an action of the next-state relation', type);
       case 'always':
@@ -425,7 +433,7 @@ export class ExpressionCompiler implements ValueCompiler {
       const result = this.#emitter.freshName('t');
       const old = this.#emitter.freshName('x');
       const inner: Fragment[] = [];
-      to.push(`const ${target}=asExceptTarget(${of});let ${result}=${target};`);
+      to.push(`let ${result}=${of};const ${target}=asExceptTarget(${result},${path[depth]});`);
       to.push(`const ${at}=position(${target},${path[depth]});if(${at}>=0){`);
       inner.push(`const ${old}=${target}.values[${at}];`);
       const value =
@@ -487,6 +495,7 @@ export class ExpressionCompiler implements ValueCompiler {
         ? this.#bindings.compileOperator(arg, env, mode, out)
         : compilePart(arg).js,
     );
+    if (primitive.readsLevel) values.push(LEVEL_IN[mode]);
     return typed(`${this.#emitter.constant(primitive.run)}(${values})`);
   }
 

@@ -2,7 +2,7 @@
 
 import type { Core } from '../semantic/core.ts';
 import { ActionCompiler } from './actions.ts';
-import type { Analysis } from './analysis.ts';
+import { Analysis } from './analysis.ts';
 import { AssignmentCompiler } from './assignments.ts';
 import { BindingCompiler } from './bindings.ts';
 import { Env, type Fragment, type Mode, renderFragment } from './code.ts';
@@ -25,16 +25,16 @@ interface GenerateOptions {
 /** Returns the body of the program's function, and the objects that it refers to as `constants`. */
 export function generate(
   parts: ProgramParts,
-  analysis: Analysis,
   options: GenerateOptions,
 ): { source: string; constants: readonly unknown[] } {
-  const { variables } = parts;
+  const { variables, usesCaches } = parts;
   const emitter = new Emitter();
   const { expressions, actions, nextState, temporal } = createCompilers({
     ...options,
     emitter,
-    analysis,
+    analysis: new Analysis(),
     variables,
+    usesCaches,
   });
   /** Appends a function without parameters to one of the program's lists. */
   const append = (list: string, compileBody: (out: Fragment[]) => string): Fragment => {
@@ -44,7 +44,8 @@ export function generate(
   };
   const predicate = (node: Core, mode: Mode) =>
     append('predicates', (out) => expressions.compileCondition(node, Env.EMPTY, mode, out));
-  const valueMode = parts.areValuesOfSteps ? 'step' : 'completeNext';
+  const value = (node: Core, mode: Mode) =>
+    append('expressions', (out) => expressions.compileValue(node, Env.EMPTY, mode, out).js);
   const functions = [
     compileInit(parts, actions),
     nextState.compileNext(parts.next),
@@ -54,16 +55,13 @@ export function generate(
     parts.temporal.map((node) =>
       append('formulas', (out) => temporal.compileFormula(node, Env.EMPTY, out)),
     ),
-    parts.values.map((node) =>
-      append('expressions', (out) => expressions.compileValue(node, Env.EMPTY, valueMode, out).js),
-    ),
+    parts.values.map((node) => value(node, 'step')),
+    parts.stateValues.map((node) => value(node, 'completeNext')),
   ];
-  const clearSlots = [...emitter.slots.values()].map((slot) => `${slot}=undefined;`).join('');
   const source = renderFragment([
-    preludeFor(variables),
+    preludeFor(variables, [...emitter.slots.values()]),
     emitter.globals.functions,
     functions,
-    `function clearSlots(){${clearSlots}}\n`,
     'return {load,loadNext,clearNext,init,actions,predicates,formulas,expressions};',
   ]);
   return { source, constants: emitter.constants };
@@ -73,6 +71,7 @@ interface SharedSetup extends GenerateOptions {
   readonly emitter: Emitter;
   readonly analysis: Analysis;
   readonly variables: readonly string[];
+  readonly usesCaches: boolean;
 }
 
 /** Each compiler uses only those created before it, except through the two forward references. */
@@ -88,7 +87,7 @@ function createCompilers(shared: SharedSetup) {
   const assignments = new AssignmentCompiler(base);
   const actions = new ActionCompiler({ ...base, multiplicity, assignments });
   const nextState = new NextStateCompiler({ ...base, actions });
-  const temporal = new TemporalCompiler({ ...base, actions });
+  const temporal = new TemporalCompiler(base);
   return { expressions, actions, nextState, temporal };
 }
 

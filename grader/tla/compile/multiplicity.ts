@@ -5,8 +5,9 @@
  */
 
 import { type Core, type CoreOf, type Local, localsOf } from '../semantic/core.ts';
+import { dependenciesOf } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
-import type { BindingCompiler } from './bindings.ts';
+import type { BindingCompiler, InlinedCall } from './bindings.ts';
 import { Env, type Fragment, type Mode } from './code.ts';
 import type { DefinitionCompiler } from './definitions.ts';
 import type { Emitter } from './emitter.ts';
@@ -39,7 +40,17 @@ export class MultiplicityCompiler {
   }
 
   /** Whether there can be more than one way to make a formula true. */
-  canBranch(node: Core): boolean {
+  canBranch(node: Core, env: Env): boolean {
+    return (
+      this.#branchesItself(node) ||
+      [...dependenciesOf(node).locals].some((local) => {
+        const argument = env.argumentOf(local);
+        return argument !== undefined && this.canBranch(argument.node, argument.env);
+      })
+    );
+  }
+
+  #branchesItself(node: Core): boolean {
     const cached = this.#canBranchCache.get(node);
     if (cached !== undefined) return cached;
     this.#canBranchCache.set(node, false);
@@ -48,27 +59,30 @@ export class MultiplicityCompiler {
         case 'or':
           return node.items.length > 1;
         case 'and':
-          return node.items.some((item) => this.canBranch(item));
+          return node.items.some((item) => this.#branchesItself(item));
         case 'quantifier':
-          return !node.all || this.canBranch(node.body);
+          return !node.all || this.#branchesItself(node.body);
         case 'if':
-          return this.canBranch(node.whenTrue) || this.canBranch(node.whenFalse);
+          return this.#branchesItself(node.whenTrue) || this.#branchesItself(node.whenFalse);
         case 'case':
           return [...node.arms.map(({ value }) => value), ...(node.other ? [node.other] : [])].some(
-            (value) => this.canBranch(value),
+            (value) => this.#branchesItself(value),
           );
         case 'let':
-          return this.canBranch(node.body);
+        case 'operator':
+          return this.#branchesItself(node.body);
         case 'implies':
-          return this.canBranch(node.right);
+          return this.#branchesItself(node.right);
         case 'call':
-          return this.canBranch(node.definition.body);
+          return [node.definition.body, ...node.args].some((part) => this.#branchesItself(part));
+        case 'invoke':
+          return node.args.some((arg) => this.#branchesItself(arg));
         case 'apply': {
           const of = this.#recursiveFunctionOf(node);
           const rule = of?.definition.body as CoreOf<'function'> | undefined;
           if (of === undefined || rule?.self === undefined) return false;
           this.#selfReferences.set(rule.self, of);
-          return this.canBranch(rule.body);
+          return this.#branchesItself(rule.body);
         }
         default:
           return false;
@@ -92,7 +106,7 @@ export class MultiplicityCompiler {
 
   /** Compiles the number of ways in which a formula is true. */
   compileCount(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
-    if (!this.canBranch(node))
+    if (!this.canBranch(node, env))
       return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
     const sum = this.#emitter.freshName('w');
     switch (node.kind) {
@@ -158,27 +172,15 @@ export class MultiplicityCompiler {
       case 'call': {
         const { definition, args } = node;
         if (!this.#analysis.isRecursive(definition)) {
-          let inner = env;
-          definition.params.forEach((param, i) => {
-            inner = this.#bindings.bindArgument(
-              param,
-              args[i] as Core,
-              env,
-              mode,
-              out,
-              inner,
-              definition,
-            );
-          });
-          return this.compileCount(definition.body, inner, mode, out);
+          return this.#countInline({ callee: definition, args, env }, mode, out);
         }
         if (
           definition.params.some(({ arity }) => arity > 0) ||
-          this.#bindings.mustInline(definition, args, env)
+          this.#bindings.mustInline(node, env)
         )
           return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
         const values = args.map((arg) => this.#expressions.compileValue(arg, env, mode, out).js);
-        const kind = `ways:${this.#definitions.modeFor(definition, mode)}`;
+        const kind = `ways:${this.#definitions.modeFor(definition, env, mode)}`;
         const name = this.#definitions.declareFunction(
           definition,
           kind,
@@ -191,7 +193,7 @@ export class MultiplicityCompiler {
             const js = this.compileCount(
               definition.body,
               inner,
-              this.#definitions.modeFor(definition, mode),
+              this.#definitions.modeFor(definition, env, mode),
               body,
             );
             return [`function ${functionName}(${names}){`, body, `return ${js};}`];
@@ -200,11 +202,12 @@ export class MultiplicityCompiler {
         return `${name}(${values})`;
       }
       case 'apply': {
-        const of = this.#recursiveFunctionOf(node) as CoreOf<'call'>;
+        const of = this.#recursiveFunctionOf(node);
+        if (of === undefined) break;
         const { definition } = of;
         const rule = definition.body as CoreOf<'function'>;
         const argument = this.#expressions.compileValue(node.argument, env, mode, out).js;
-        const kind = `ways:${this.#definitions.modeFor(definition, mode)}`;
+        const kind = `ways:${this.#definitions.modeFor(definition, env, mode)}`;
         const name = this.#definitions.declareFunction(
           definition,
           kind,
@@ -227,7 +230,7 @@ export class MultiplicityCompiler {
             const js = this.compileCount(
               rule.body,
               inner,
-              this.#definitions.modeFor(definition, mode),
+              this.#definitions.modeFor(definition, env, mode),
               body,
             );
             return [`function ${functionName}(${item}){`, body, `return ${js};}`];
@@ -235,8 +238,24 @@ export class MultiplicityCompiler {
         );
         return `${name}(${argument})`;
       }
+      case 'local':
+      case 'invoke': {
+        const argument = env.argumentOf(node.local);
+        if (argument === undefined) break;
+        if (node.kind === 'local') return this.compileCount(argument.node, argument.env, mode, out);
+        if (argument.node.kind !== 'operator') break;
+        const call = { callee: argument.node, args: node.args, env, calleeEnv: argument.env };
+        return this.#countInline(call, mode, out);
+      }
       default:
-        return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
+        break;
     }
+    return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
+  }
+
+  #countInline(call: InlinedCall, mode: Mode, out: Fragment[]): string {
+    const isByName = (arg: Core) => this.canBranch(arg, call.env);
+    const inner = this.#bindings.bindArguments({ ...call, isByName }, mode, out);
+    return this.compileCount(call.callee.body, inner, mode, out);
   }
 }

@@ -4,10 +4,11 @@
  */
 
 import { type Binder, type Core, type Definition, localsOf } from '../semantic/core.ts';
+import { dependenciesOf, isClosed } from '../semantic/levels.ts';
 import type { TlaLocation } from '../source.ts';
 import type { ActionCompiler } from './actions.ts';
-import { type Analysis, isClosed } from './analysis.ts';
-import { Env, type Fragment } from './code.ts';
+import type { Analysis } from './analysis.ts';
+import { Env, type Fragment, renderFragment } from './code.ts';
 import { NEXT_STATE } from './continuations.ts';
 import { effectsOf, guardOf } from './effects.ts';
 import type { Emitter } from './emitter.ts';
@@ -116,9 +117,8 @@ export class NextStateCompiler {
         return;
       case 'quantifier': {
         const closed = node.binders.every(({ pattern, set }) => {
-          const { current, next, impure, locals } = this.#analysis.of(set);
-          const fixed = [...locals].every((local) => env.find(local)?.kind === 'value');
-          return 'name' in pattern && current.size + next.size === 0 && !impure && fixed;
+          const { level, impure } = dependenciesOf(set, env);
+          return 'name' in pattern && level === 'constant' && !impure;
         });
         if (node.all || !closed || binders.length > 3) break;
         let inner = env;
@@ -142,16 +142,11 @@ export class NextStateCompiler {
         const { definition, args } = node;
         const isSplittable = args.every((arg) => this.#isStateIndependent(arg, env));
         if (!isSplittable || this.#analysis.isRecursive(definition)) break;
-        let inner = env;
-        const argCodes = args.map((arg, i) => {
+        const inner = env.withNamed(definition.params, args, env);
+        const argCodes = args.map((arg) => {
           const out: Fragment[] = [];
-          const code = this.#expressions.compileValue(arg, env, 'current', out);
-          inner = inner.with(definition.params[i] as Definition['params'][number], {
-            kind: 'expression',
-            node: arg,
-            env,
-          });
-          return code.js;
+          const { js } = this.#expressions.compileValue(arg, env, 'current', out);
+          return out.length === 0 ? js : `(()=>{${renderFragment(out)}return ${js};})()`;
         });
         this.#split({
           ...subaction,
@@ -172,7 +167,7 @@ export class NextStateCompiler {
   /** Whether an argument has the same value in all states. */
   #isStateIndependent(node: Core, env: Env): boolean {
     if (node.kind === 'operator') return false;
-    if (node.kind !== 'local') return node.kind === 'literal' || isClosed(this.#analysis.of(node));
+    if (node.kind !== 'local') return node.kind === 'literal' || isClosed(dependenciesOf(node));
     const binding = env.find(node.local);
     if (binding?.kind === 'expression') return this.#isStateIndependent(binding.node, binding.env);
     return binding?.kind === 'value';

@@ -5,16 +5,23 @@
  * - `hasIds`: whether the ids belong to the current values; false in an intermediate state
  * - `currentVersion`, `nextVersion`: incremented when that state changes, to invalidate caches
  * - `multiplicity`: the number of ways in which the guards passed so far are true
+ * - `enabledIn`: the instance in which the running ENABLED is written; 0 for the root module
+ * - `advances`: 1 while a primed ENABLED has made the next state the current one
  */
 import type { Fragment } from './code.ts';
 import { RUNTIME } from './runtime.ts';
 
-export function preludeFor(variables: readonly string[]): Fragment {
+/** @param slots hold the next values of the variables of instances, under ENABLED */
+export function preludeFor(variables: readonly string[], slots: readonly string[]): Fragment {
   const all = variables.map((_, i) => i);
   const perVariable = (code: (i: number) => string) => all.map(code).join('');
+  const suspended = ['enabledIn', ...slots, ...all.map((i) => `n${i}`)];
+  const advanced = ['hasIds', 'advances', ...all.map((i) => `v${i}`)];
+  const restore = (names: readonly string[], from: string) =>
+    names.map((name, i) => `${name}=${from}[${i}];`).join('');
   return [
     `'use strict';const {${Object.keys(RUNTIME)}}=runtime;const {value:valueOf,next:nextIds,id,countIntermediate}=host;\n`,
-    'var multiplicity=1,hasIds=false,currentVersion=0,nextVersion=0;',
+    `var ${['multiplicity=1,hasIds=false,currentVersion=0,nextVersion=0,advances=0,enabledIn=0', ...slots]};`,
     perVariable((i) => `var v${i},c${i}=-1,n${i};`),
     '\n',
     `function emit(){${perVariable((i) => `nextIds[${i}]=n${i}===v${i}&&c${i}>=0?c${i}:id(n${i});`)}nextVersion++;host.found(multiplicity);}\n`,
@@ -22,10 +29,13 @@ export function preludeFor(variables: readonly string[]): Fragment {
     `function incomplete(names,at){throw incompleteError(names,at);}\n`,
     `function load(r){${perVariable((i) => `c${i}=r[${i}];v${i}=valueOf(c${i});`)}hasIds=true;currentVersion++;}\n`,
     `function loadNext(r){${perVariable((i) => `n${i}=valueOf(nextIds[${i}]=r[${i}]);`)}nextVersion++;}\n`,
-    `function clearNext(){${perVariable((i) => `n${i}=undefined;`)}}\n`,
-    `function suspend(){const s=[${all.map((i) => `n${i}`)}];clearNext();clearSlots();return [s];}\n`,
-    `function advance(){const s=[${all.map((i) => `n${i}`)}];const t=[hasIds,${all.map((i) => `v${i}`)}];hasIds=false;currentVersion++;`,
-    `${perVariable((i) => `v${i}=n${i};`)}clearNext();clearSlots();return [s,t];}\n`,
-    `function resume([s,t]){${perVariable((i) => `n${i}=s[${i}];`)}if(t){${perVariable((i) => `v${i}=t[${i + 1}];`)}hasIds=t[0];currentVersion++;}}\n`,
+    `function clearNext(){${perVariable((i) => `n${i}=undefined;`)}multiplicity=1;advances=0;}\n`,
+    `function level(){return host.level()+advances;}\n`,
+    `function suspend(instance){const s=[${suspended}];${suspended
+      .slice(1)
+      .map((name) => `${name}=`)
+      .join('')}undefined;enabledIn=instance;return [s];}\n`,
+    `function advance(instance){const t=[${advanced}];${perVariable((i) => `v${i}=n${i};`)}hasIds=false;advances++;currentVersion++;return [suspend(instance)[0],t];}\n`,
+    `function resume([s,t]){${restore(suspended, 's')}if(t){${restore(advanced, 't')}currentVersion++;}}\n`,
   ];
 }

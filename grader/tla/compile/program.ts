@@ -31,8 +31,12 @@ export interface Action {
 
 /** A temporal formula whose quantifiers have been expanded. */
 export type Formula =
-  | { readonly kind: 'state' | 'action'; readonly holds: () => boolean; readonly name: string }
-  | { readonly kind: 'constant'; readonly value: boolean }
+  | {
+      readonly kind: 'state' | 'action';
+      readonly holds: () => boolean;
+      /** True for `<<A>>_v`, which need not be evaluated on a stuttering step. */
+      readonly neverStutters: boolean;
+    }
   | { readonly kind: 'not' | 'always' | 'eventually'; readonly body: Formula }
   | { readonly kind: 'and' | 'or'; readonly items: readonly Formula[] }
   | {
@@ -48,6 +52,8 @@ export interface Host {
   /** The value ids of the state that is being emitted. */
   readonly next: Int32Array;
   readonly id: (value: Value) => number;
+  /** The level of the current state: 1 for an initial state, 0 before there is one. */
+  readonly level: () => number;
   /** Receives the state in `next`, with the number of ways in which it was generated. */
   found(multiplicity: number): void;
   /** Creates a cache that is keyed by value id. */
@@ -79,10 +85,12 @@ export interface ProgramParts {
   /** Actions, which are evaluated on the current and the next state. */
   readonly steps: readonly { readonly name: string; readonly node: Core }[];
   readonly temporal: readonly Core[];
-  /** Expressions that are constant or evaluated on the next state. */
+  /** Expressions that are constant, or evaluated on the current and the next state. */
   readonly values: readonly Core[];
-  /** Evaluates `values` on the current and the next state instead. */
-  readonly areValuesOfSteps?: boolean;
+  /** Expressions that are evaluated on the complete next state. */
+  readonly stateValues: readonly Core[];
+  /** Whether definitions remember their values from state to state. */
+  readonly usesCaches: boolean;
 }
 
 /** The defaults for a program that only evaluates expressions. */
@@ -92,4 +100,6 @@ export const EMPTY_PARTS = {
   states: [],
   steps: [],
   temporal: [],
+  stateValues: [],
+  usesCaches: true,
 } as const;

@@ -64,28 +64,40 @@ function applySlow(of: Value, argument: Value): Value {
       `${format(of)} has no value for ${format(argument)}: its domain is ${format(of.domain.set)}`,
     );
   if (of instanceof LazyFunction) {
-    if (of.set.has(argument)) return of.apply(argument);
-    return fail(
-      `the function has no value for ${format(argument)}: its domain is ${format(of.set)}`,
-    );
+    requireInDomain(argument, of.set);
+    return of.apply(argument);
   }
   if (of instanceof StringValue && typeof argument === 'number')
     return fail(`${format(of)} is a string, which has no elements here`);
   return fail(`${format(of)} is no function, so it has no value for ${format(argument)}`);
 }
 
-/** Returns the operand of EXCEPT as an enumerated function. */
-function asExceptTarget(of: Value): FunctionValue {
-  return of.constructor === FunctionValue ? of : asExceptTargetSlow(of);
+/** The part of a function that EXCEPT needs. */
+interface ExceptTarget extends Pick<FunctionValue, 'domain' | 'values'> {
+  with(position: number, value: Value): Value;
 }
 
-function asExceptTargetSlow(of: Value): FunctionValue {
-  if (of instanceof LazyFunction) return of.list();
-  return fail(`EXCEPT needs a function, not ${format(of)}`);
+/** A function that is too large to list is represented by the one argument that changes. */
+function asExceptTarget(of: Value, argument: Value): ExceptTarget {
+  return of.constructor === FunctionValue ? of : asExceptTargetSlow(of, argument);
+}
+
+function asExceptTargetSlow(of: Value, argument: Value): ExceptTarget {
+  if (!(of instanceof LazyFunction)) return fail(`EXCEPT needs a function, not ${format(of)}`);
+  if (sizeOf(of.set) <= EAGER_MAX) return of.list();
+  const keys = of.set.has(argument) ? [argument] : [];
+  return {
+    domain: domainOf(new SetValue(keys)),
+    values: keys.map((key) => of.apply(key)),
+    with(_, value) {
+      const rule = (key: Value) => (equal(key, argument) ? value : of.apply(key));
+      return new LazyFunction(of.set, rule, { memoize: false });
+    },
+  };
 }
 
 /** The position that EXCEPT updates; -1 if the argument is outside the domain. */
-function position(of: FunctionValue, argument: Value): number {
+function position(of: ExceptTarget, argument: Value): number {
   const found = of.domain.position(argument);
   // An argument of the wrong kind is an error, as in TLC; `compare` throws it.
   if (found < 0 && of.domain.size > 0) compare(argument, of.domain.keys[0] as Value);
@@ -150,6 +162,19 @@ function tupleElement(value: Value, index: number, count: number): Value {
   return fail(`a tuple of ${count} elements is bound here, not ${format(value)}`);
 }
 
+function requireInDomain(argument: Value, domain: Value): void {
+  if (!asSet(domain).has(argument))
+    fail(`the function has no value for ${format(argument)}: its domain is ${format(domain)}`);
+}
+
+/** All ways to take one element of each set. */
+function combinations(sets: readonly Value[]): Value[][] {
+  return sets.reduce<Value[][]>(
+    (all, set) => all.flatMap((chosen) => items(set).map((item) => [...chosen, item])),
+    [[]],
+  );
+}
+
 /** Wraps a computation in a memoized thunk. */
 function lazy(compute: () => Value): () => Value {
   let value: Value | undefined;
@@ -183,6 +208,7 @@ function rethrowAt(error: unknown, at: TlaLocation, name?: string): never {
 export const RUNTIME = {
   apply,
   asSet,
+  combinations,
   difference,
   drawRandomConstant,
   elementsOf,
@@ -206,6 +232,7 @@ export const RUNTIME = {
   ProductSet,
   recursiveFunction,
   remove,
+  requireInDomain,
   setOf,
   SetValue,
   asBoolean,

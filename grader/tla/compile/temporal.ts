@@ -1,42 +1,33 @@
-/** Compiles a temporal formula to code that builds a `Formula` tree for the liveness checker. */
+/** Compiles an unfolded temporal formula to code that builds a `Formula` for the liveness checker. */
 
 import { TlaError } from '../errors.ts';
 import type { Core } from '../semantic/core.ts';
-import type { ActionCompiler } from './actions.ts';
-import type { Analysis } from './analysis.ts';
+import { levelOf } from '../semantic/levels.ts';
 import type { BindingCompiler } from './bindings.ts';
 import type { Env, Fragment } from './code.ts';
-import { NEXT_STATE } from './continuations.ts';
 import type { Emitter } from './emitter.ts';
 import type { ExpressionCompiler } from './expressions.ts';
 
 interface Setup {
   readonly emitter: Emitter;
-  readonly analysis: Analysis;
   readonly bindings: BindingCompiler;
   readonly expressions: ExpressionCompiler;
-  readonly actions: ActionCompiler;
 }
 
 export class TemporalCompiler {
   readonly #emitter: Emitter;
-  readonly #analysis: Analysis;
   readonly #bindings: BindingCompiler;
   readonly #expressions: ExpressionCompiler;
-  readonly #actions: ActionCompiler;
 
   constructor(setup: Setup) {
     this.#emitter = setup.emitter;
-    this.#analysis = setup.analysis;
     this.#bindings = setup.bindings;
     this.#expressions = setup.expressions;
-    this.#actions = setup.actions;
   }
 
   /** Returns code that builds a `Formula`. */
   compileFormula(node: Core, env: Env, out: Fragment[]): string {
-    const dependencies = this.#analysis.of(node);
-    if (!dependencies.temporal) return this.#atom(node, env, out);
+    if (levelOf(node) !== 'temporal') return this.#atom(node, env, out);
     const compilePart = (part: Core) => this.compileFormula(part, env, out);
     const not = (js: string) => `{kind:'not',body:${js}}`;
     const list = (kind: string, items: readonly string[]) => `{kind:'${kind}',items:[${items}]}`;
@@ -61,9 +52,9 @@ export class TemporalCompiler {
         return `{kind:'always',body:${list('or', [not(compilePart(node.left)), eventually])}}`;
       }
       case 'fair': {
-        const { at, strong, action, subscript } = node;
+        const { at, strong, action, subscript, instance } = node;
         const step: Core = { kind: 'angle', action, subscript, at };
-        const enabled: Core = { kind: 'enabled', body: step, at };
+        const enabled: Core = { kind: 'enabled', body: step, instance, at };
         return `{kind:'fair',strong:${strong},enabled:${this.#atom(enabled, env, out)},taken:${this.#atom(step, env, out)}}`;
       }
       case 'quantifier': {
@@ -76,33 +67,13 @@ export class TemporalCompiler {
         return `{kind:'${node.all ? 'and' : 'or'}',items:${js}}`;
       }
       case 'if': {
-        const test = this.#atom(node.test, env, out);
+        const test = compilePart(node.test);
         const [then, otherwise] = [compilePart(node.whenTrue), compilePart(node.whenFalse)];
         return list('and', [list('or', [not(test), then]), list('or', [test, otherwise])]);
       }
-      case 'let':
-        return this.compileFormula(
-          node.body,
-          this.#bindings.bindLet(node, env, 'current', out),
-          out,
-        );
-      case 'call': {
-        let inner = env;
-        node.definition.params.forEach((param, i) => {
-          inner = inner.with(param, { kind: 'expression', node: node.args[i] as Core, env });
-        });
-        return this.compileFormula(node.definition.body, inner, out);
-      }
-      case 'local': {
-        const binding = env.find(node.local);
-        if (binding?.kind === 'expression')
-          return this.compileFormula(binding.node, binding.env, out);
-        break;
-      }
       default:
-        break;
+        throw new TlaError('meaning', 'this temporal formula cannot be checked', node.at);
     }
-    throw new TlaError('meaning', 'this temporal formula cannot be checked', node.at);
   }
 
   #atom(node: Core, env: Env, out: Fragment[]): string {
@@ -110,7 +81,7 @@ export class TemporalCompiler {
     const body: Fragment[] = [];
     const value = this.#expressions.compileCondition(node, env, 'step', body);
     out.push(`const ${js}=()=>{`, body, `return ${value};};`);
-    const isStep = this.#actions.dependsOnNewState(node, env, NEXT_STATE);
-    return `{kind:'${isStep ? 'action' : 'state'}',holds:${js}}`;
+    const kind = levelOf(node) === 'action' ? 'action' : 'state';
+    return `{kind:'${kind}',holds:${js},neverStutters:${node.kind === 'angle'}}`;
   }
 }

@@ -40,6 +40,8 @@ export class TypeInference {
       case 'prime':
         return this.typeOf(node.body);
       case 'call': {
+        // Under ENABLED, a variable of an instance can take any value.
+        if (node.definition.variableOf !== undefined) return 'any';
         let type = this.#types.get(node.definition);
         if (type === undefined) {
           this.#types.set(node.definition, 'any');

@@ -5,18 +5,26 @@
  * one forever is not accepting.
  */
 import type { Formula } from '../compile/program.ts';
+import { TlaError } from '../errors.ts';
+import type { TlaLocation } from '../source.ts';
 
 /** A state predicate or an action. */
 export type Atom = Extract<Formula, { readonly kind: 'state' | 'action' }>;
 
+interface Literal {
+  readonly kind: 'atom';
+  readonly atom: Atom;
+  readonly expected: boolean;
+}
+
 /** A formula in negation normal form: only atoms are negated. */
 export type NnfFormula =
-  | { readonly kind: 'atom'; readonly atom: Atom; readonly expected: boolean }
+  | Literal
   | { readonly kind: 'and' | 'or'; readonly items: readonly NnfFormula[] }
   | { readonly kind: 'always' | 'eventually'; readonly body: NnfFormula };
 
 export interface Transition {
-  readonly literals: readonly { readonly atom: Atom; readonly expected: boolean }[];
+  readonly literals: readonly Literal[];
   /** The index of the next state. */
   readonly to: number;
   /** The indexes of the `<>` formulas that are postponed. */
@@ -30,16 +38,14 @@ export interface Automaton {
   readonly eventualities: number;
 }
 
-const TRUE: NnfFormula = { kind: 'and', items: [] };
-const FALSE: NnfFormula = { kind: 'or', items: [] };
+/** The tableau can grow exponentially. With more branches than this it is not finished in time. */
+const BRANCHES_MAX = 1_000_000;
 
 export function toNnf(formula: Formula, expected = true): NnfFormula {
   switch (formula.kind) {
     case 'state':
     case 'action':
       return { kind: 'atom', atom: formula, expected };
-    case 'constant':
-      return formula.value === expected ? TRUE : FALSE;
     case 'not':
       return toNnf(formula.body, !expected);
     case 'and':
@@ -63,8 +69,10 @@ export function toNnf(formula: Formula, expected = true): NnfFormula {
       });
       const disabled: Formula = { kind: 'not', body: enabled };
       const never: Formula = { kind: 'eventually', body: { kind: 'always', body: disabled } };
+      // ENABLED is evaluated once for a state, and spares evaluating the action on its edges.
+      const step: Formula = { kind: 'and', items: [enabled, taken] };
       return toNnf(
-        { kind: 'or', items: [infinitelyOften(taken), strong ? never : infinitelyOften(disabled)] },
+        { kind: 'or', items: [strong ? never : infinitelyOften(disabled), infinitelyOften(step)] },
         expected,
       );
     }
@@ -73,13 +81,25 @@ export function toNnf(formula: Formula, expected = true): NnfFormula {
 
 interface TableauNode {
   readonly todo: readonly NnfFormula[];
-  readonly literals: readonly { readonly atom: Atom; readonly expected: boolean }[];
+  readonly literals: readonly Literal[];
   readonly next: readonly NnfFormula[];
   readonly postponed: readonly NnfFormula[];
 }
 
-/** The automaton for the conjunction of the formulas. */
-export function automatonOf(formulas: readonly NnfFormula[]): Automaton {
+/**
+ * The automaton for the conjunction of the formulas.
+ * @throws {TlaError} at `at`, if it is too large
+ */
+export function automatonOf(formulas: readonly NnfFormula[], at: TlaLocation): Automaton {
+  let branches = 0;
+  const countBranch = () => {
+    if (++branches <= BRANCHES_MAX) return;
+    throw new TlaError(
+      'meaning',
+      'this property has too many premises with ~>, <> or [] to be checked: split it, or state the premises with WF, SF, []<> or <>[]',
+      at,
+    );
+  };
   const ids = new Map<NnfFormula, number>();
   const idOf = (formula: NnfFormula) => {
     const known = ids.get(formula) ?? ids.size;
@@ -103,7 +123,10 @@ export function automatonOf(formulas: readonly NnfFormula[]): Automaton {
   const states: Transition[][] = [];
   for (let i = 0; i < sets.length; i++) {
     const transitions = new Map<string, Transition>();
-    for (const { literals, next, postponed } of expandTableau(sets[i] as readonly NnfFormula[])) {
+    for (const { literals, next, postponed } of expandTableau(
+      sets[i] as readonly NnfFormula[],
+      countBranch,
+    )) {
       const postponedIds = new Set(
         postponed.map((formula) => {
           const known = eventualities.get(formula) ?? eventualities.size;
@@ -130,10 +153,11 @@ function atomId(atom: Atom): number {
 }
 
 /** The ways to satisfy the formulas in the current step, each with its obligations for the next. */
-function expandTableau(formulas: readonly NnfFormula[]): TableauNode[] {
+function expandTableau(formulas: readonly NnfFormula[], countBranch: () => void): TableauNode[] {
   const done: TableauNode[] = [];
   const open: TableauNode[] = [{ todo: formulas, literals: [], next: [], postponed: [] }];
   for (let branch = open.pop(); branch !== undefined; branch = open.pop()) {
+    countBranch();
     const [first, ...todo] = branch.todo;
     if (first === undefined) {
       done.push(branch);

@@ -1,94 +1,14 @@
 /** The product of the state graph and a Büchi automaton. Its edges are computed on demand. */
-import type { Search } from '../search/search.ts';
-import type { Atom, Automaton } from './automaton.ts';
+import type { Proposition } from './acceptance.ts';
+import type { Automaton } from './automaton.ts';
+import { STUTTER, type StateGraph } from './state-graph.ts';
 
-/** The edge index of the stuttering step, which every state has besides its stored edges. */
-export const STUTTER = -1;
-
-/** Caches the truth values of an atom: 0 until evaluated, 1 for false, 2 for true. */
-class AtomCache {
-  readonly atom: Atom;
-  readonly #graph: StateGraph;
-  readonly #byState: Uint8Array;
-  readonly #byEdge: Uint8Array;
-
-  constructor(atom: Atom, graph: StateGraph) {
-    this.atom = atom;
-    this.#graph = graph;
-    this.#byState = new Uint8Array(graph.size);
-    this.#byEdge = new Uint8Array(atom.kind === 'action' ? graph.edges : 0);
-  }
-
-  /** Evaluates the atom in a state, or on one of its edges. */
-  holds(state: number, edge: number): boolean {
-    const isEdge = this.atom.kind === 'action' && edge !== STUTTER;
-    const values = isEdge ? this.#byEdge : this.#byState;
-    const index = isEdge ? edge : state;
-    if (values[index] === 0) values[index] = this.#graph.evaluateAt(this.atom, state, edge) ? 2 : 1;
-    return values[index] === 2;
-  }
-}
-
-export class StateGraph {
-  readonly search: Search;
-  readonly size: number;
-  readonly edges: number;
-  readonly #caches = new Map<Atom, AtomCache>();
-  readonly #row: Int32Array;
-  #loaded = -1;
-
-  constructor(search: Search) {
-    this.search = search;
-    this.size = search.stateSpace.states.length;
-    this.#row = new Int32Array(search.stateSpace.width);
-    this.edges = search.stateSpace.edges?.ends.length ?? 0;
-  }
-
-  firstEdge(state: number): number {
-    return this.search.stateSpace.edges?.starts.get(state) ?? 0;
-  }
-
-  endEdge(state: number): number {
-    return state + 1 < this.size ? this.firstEdge(state + 1) : this.edges;
-  }
-
-  target(state: number, edge: number): number {
-    return edge === STUTTER ? state : (this.search.stateSpace.edges?.ends.get(edge) ?? state);
-  }
-
-  cacheOf(atom: Atom): AtomCache {
-    let cache = this.#caches.get(atom);
-    if (cache === undefined) {
-      cache = new AtomCache(atom, this);
-      this.#caches.set(atom, cache);
-    }
-    return cache;
-  }
-
-  evaluateAt(atom: Atom, state: number, edge: number): boolean {
-    const { program } = this.search.evaluator;
-    const { stateSpace } = this.search;
-    if (this.#loaded !== state) program.load(stateSpace.state(state, this.#row));
-    this.#loaded = state;
-    if (atom.kind === 'state') return this.search.evaluateAt(atom.holds, state);
-    const to = this.target(state, edge);
-    program.loadNext(stateSpace.state(to, this.#row));
-    const holds = this.search.evaluateAt(atom.holds, state);
-    program.clearNext();
-    return holds;
-  }
-}
-
-/** Called for each successor of a node; returns true to stop. */
-type Visit = (node: number, edge: number, postponed: ReadonlySet<number>) => boolean | undefined;
-
-interface Literal {
-  readonly cache: AtomCache;
-  readonly expected: boolean;
-}
+/** Called for each step from a node; returns true to stop. */
+export type Visit = (to: number, edge: number, postponed: ReadonlySet<number>) => boolean;
 
 interface ProductTransition {
-  readonly guards: { readonly state: readonly Literal[]; readonly step: readonly Literal[] };
+  readonly stateGuard: Proposition;
+  readonly stepGuard: Proposition;
   readonly to: number;
   readonly postponed: ReadonlySet<number>;
 }
@@ -96,93 +16,123 @@ interface ProductTransition {
 export class ProductGraph {
   readonly graph: StateGraph;
   readonly automaton: Automaton;
-  readonly width: number;
   readonly size: number;
+  /** For each node, the id of the latest subgraph that has it, and its position there. */
+  readonly owners: Int32Array;
+  readonly positions: Int32Array;
+  subgraphs = 0;
+  readonly #width: number;
   /** Indexed by automaton state. */
   readonly #transitions: readonly (readonly ProductTransition[])[];
-  /** The result of `acceptingComponentsOf`. */
-  readonly #components: readonly number[];
+  readonly #canAccept: readonly boolean[];
 
   constructor(graph: StateGraph, automaton: Automaton) {
     this.graph = graph;
     this.automaton = automaton;
-    this.width = automaton.states.length;
-    this.size = graph.size * this.width;
-    this.#components = acceptingComponentsOf(automaton);
+    this.#width = automaton.states.length;
+    this.size = graph.size * this.#width;
+    this.owners = new Int32Array(this.size);
+    this.positions = new Int32Array(this.size);
+    this.#canAccept = acceptingStatesOf(automaton);
     this.#transitions = automaton.states.map((transitions) =>
       transitions.map(({ literals, to, postponed }) => {
-        const of = (kind: Atom['kind']) =>
-          literals
-            .filter(({ atom }) => atom.kind === kind)
-            .map(({ atom, expected }) => ({ cache: graph.cacheOf(atom), expected }));
-        return { guards: { state: of('state'), step: of('action') }, to, postponed };
+        const guard = (kind: 'state' | 'action'): Proposition => ({
+          kind: 'and',
+          items: literals.filter(({ atom }) => atom.kind === kind),
+        });
+        return { stateGuard: guard('state'), stepGuard: guard('action'), to, postponed };
       }),
     );
   }
 
+  initialNodes(): number[] {
+    const { graph, automaton } = this;
+    return Array.from({ length: graph.initialCount }, (_, i) => i * this.#width + automaton.start);
+  }
+
   state(node: number): number {
-    return Math.floor(node / this.width);
+    return Math.floor(node / this.#width);
   }
 
-  /** Whether the node's automaton state is in a component with an accepting cycle. */
+  /** Whether the node's automaton state lies on an accepting cycle of the automaton. */
   canAccept(node: number): boolean {
-    return this.#components[node % this.width] !== -1;
+    return this.#canAccept[node % this.#width] === true;
   }
 
-  isSameComponent(a: number, b: number): boolean {
-    return this.#components[a % this.width] === this.#components[b % this.width];
-  }
-
-  successors(node: number, visit: Visit): void {
-    const { graph, width } = this;
+  /** Visits the steps from a node, and returns whether `visit` has stopped at one. */
+  someStep(node: number, visit: Visit): boolean {
+    const { graph } = this;
+    const width = this.#width;
     const state = this.state(node);
     const end = graph.endEdge(state);
-    for (const { guards, to, postponed } of this.#transitions[
-      node % width
-    ] as readonly ProductTransition[]) {
-      if (!allHold(guards.state, state, STUTTER)) continue;
-      if (allHold(guards.step, state, STUTTER) && visit(state * width + to, STUTTER, postponed))
-        return;
+    for (const { stateGuard, stepGuard, to, postponed } of this.#transitions[node % width] ?? []) {
+      if (!graph.satisfies(stateGuard, state, STUTTER)) continue;
+      if (
+        graph.satisfies(stepGuard, state, STUTTER) &&
+        visit(state * width + to, STUTTER, postponed)
+      )
+        return true;
       for (let edge = graph.firstEdge(state); edge < end; edge++)
         if (
-          allHold(guards.step, state, edge) &&
-          visit(graph.target(state, edge) * width + to, edge, postponed)
+          graph.satisfies(stepGuard, state, edge) &&
+          visit(graph.target(edge) * width + to, edge, postponed)
         )
-          return;
+          return true;
     }
+    return false;
   }
 }
 
-function allHold(literals: readonly Literal[], state: number, edge: number): boolean {
-  for (const { cache, expected } of literals)
-    if (cache.holds(state, edge) !== expected) return false;
-  return true;
+/** Some nodes and the steps between them. It loses each node that a later subgraph is given. */
+export class Subgraph {
+  readonly product: ProductGraph;
+  readonly nodes: readonly number[];
+  readonly #id: number;
+  readonly #avoided: Proposition;
+
+  /** @param avoided steps that satisfy one of these are left out */
+  constructor(product: ProductGraph, nodes: readonly number[], avoided: readonly Proposition[]) {
+    this.product = product;
+    this.nodes = nodes;
+    this.#id = ++product.subgraphs;
+    this.#avoided = { kind: 'or', items: avoided };
+    nodes.forEach((node, i) => {
+      product.owners[node] = this.#id;
+      product.positions[node] = i;
+    });
+  }
+
+  someStep(node: number, visit: Visit): boolean {
+    const { product } = this;
+    const state = product.state(node);
+    return product.someStep(
+      node,
+      (to, edge, postponed) =>
+        product.owners[to] === this.#id &&
+        !product.graph.satisfies(this.#avoided, state, edge) &&
+        visit(to, edge, postponed),
+    );
+  }
 }
 
-/**
- * For each automaton state, its strongly connected component; -1 if no cycle there is accepting.
- */
-function acceptingComponentsOf({ states, eventualities }: Automaton): number[] {
-  const reach = states.map((_, start) => {
-    const seen = new Set<number>();
-    const todo = [start];
-    for (let at = todo.pop(); at !== undefined; at = todo.pop())
-      for (const { to } of states[at] ?? [])
-        if (!seen.has(to)) {
-          seen.add(to);
-          todo.push(to);
-        }
+/** For each automaton state, whether its strongly connected component has an accepting cycle. */
+function acceptingStatesOf({ states, eventualities }: Automaton): boolean[] {
+  const reach = states.map((transitions) => {
+    const seen = new Set(transitions.map(({ to }) => to));
+    for (const state of seen) for (const { to } of states[state] ?? []) seen.add(to);
     return seen;
   });
-  return states.map((_, state) => {
-    const part = states.flatMap((__, other) =>
-      reach[state]?.has(other) && reach[other]?.has(state) ? [other] : [],
+  const canAccept: boolean[] = [];
+  reach.forEach((reached, state) => {
+    if (canAccept[state] !== undefined) return;
+    const component = new Set([...reached].filter((other) => reach[other]?.has(state)));
+    const inner = [...component].flatMap((from) =>
+      (states[from] ?? []).filter(({ to }) => component.has(to)),
     );
-    const inner = part.flatMap((from) =>
-      (states[from] ?? []).filter(({ to }) => part.includes(to)),
-    );
+    let accepts = inner.length > 0;
     for (let i = 0; i < eventualities; i++)
-      if (inner.every(({ postponed }) => postponed.has(i))) return -1;
-    return part[0] ?? -1;
+      accepts &&= inner.some(({ postponed }) => !postponed.has(i));
+    for (const member of [state, ...component]) canAccept[member] = accepts;
   });
+  return canAccept;
 }

@@ -69,6 +69,10 @@ class Parser {
     const { text: name } = this.#input.name('the name of the algorithm');
     this.#braces = this.#input.accept('{');
     const variables = this.#startsVariables() ? this.#variables() : [];
+    const isUnterminated =
+      variables.at(-1)?.value !== undefined && !this.#input.is(';', -1) && !this.#input.is(',', -1);
+    const fairAfterValue =
+      isUnterminated && this.#input.is('fair') ? this.#input.peek() : undefined;
     const definitions = this.#input.is('define') ? this.#definitions() : EMPTY_SNIPPET;
     const macros: Macro[] = [];
     while (this.#input.is('macro')) macros.push(this.#macro(macros));
@@ -86,6 +90,7 @@ class Parser {
       procedures,
       threads,
       hasLabels: this.#hasLabels,
+      fairAfterValue,
       jumps: this.#jumps,
     };
   }
@@ -164,7 +169,7 @@ class Parser {
   #definitions(): Snippet {
     this.#input.expect('define');
     if (this.#braces) this.#input.expect('{');
-    const snippet = this.#input.expression('a definition');
+    const snippet = this.#input.optionalExpression();
     this.#close('define');
     this.#input.expectSemicolon();
     return snippet;

@@ -14,14 +14,15 @@ import {
   TRANSLATION_CHECKSUM,
   translateAlgorithm,
 } from './translate.ts';
+import type { TranslationWarning } from './warnings.ts';
 
 export type TranslationStatus =
   /** There is no algorithm, or its translation is up to date. */
-  | { readonly kind: 'current' }
+  | { readonly kind: 'current'; readonly warnings: readonly TranslationWarning[] }
   | { readonly kind: 'missing'; readonly at: TlaLocation }
   | { readonly kind: 'outdated'; readonly at: TlaLocation; readonly why: string };
 
-const CURRENT: TranslationStatus = { kind: 'current' };
+const CURRENT: TranslationStatus = { kind: 'current', warnings: [] };
 
 /** Fairness affects the checksum but may have been a command-line option, so each one is tried. */
 const FAIRNESS: readonly TranslationOptions['fairness'][] = [undefined, 'wf', 'sf', 'wfNext'];
@@ -44,10 +45,11 @@ export function translationStatusOf(source: Source): TranslationStatus {
   try {
     for (const fairness of FAIRNESS) {
       const now = translateAlgorithm(source, span, { fairness, label: true });
-      if (isSameTranslation(now.lines, lines)) return CURRENT;
+      const current = { kind: 'current', warnings: now.warnings } as const;
+      if (isSameTranslation(now.lines, lines)) return current;
       // Another translator version may lay out the same translation differently. The checksum of a
       // fair algorithm proves nothing, because it is a constant.
-      if (isUntouched && checksums.algorithm === now.checksum && !span.isFair) return CURRENT;
+      if (isUntouched && checksums.algorithm === now.checksum && !span.isFair) return current;
     }
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
@@ -64,7 +66,8 @@ export function translationStatusOf(source: Source): TranslationStatus {
 /** Notes for the user who checks this module. */
 export function translationNotes(source: Source): string[] {
   const status = translationStatusOf(source);
-  if (status.kind === 'current') return [];
+  if (status.kind === 'current')
+    return status.warnings.map(({ at, text }) => `${formatLocation(at)}: ${text}`);
   const what =
     status.kind === 'missing'
       ? 'this algorithm has no translation, so it is not checked'

@@ -10,12 +10,15 @@ import { fairnessOf, optionsIn, type TranslationOptions } from './options.ts';
 import { parseAlgorithm } from './parse.ts';
 import { featuresOf, writeSpecification } from './specification.ts';
 import { type Algorithm, isProcess, type Process, type Routine } from './tree.ts';
+import { type TranslationWarning, warningsOf } from './warnings.ts';
 
 export interface Translation {
   /** The whole file with its translation. */
   readonly text: string;
   readonly isChanged: boolean;
   readonly addedLabels: readonly AddedLabel[];
+  /** The places where the translation does not mean what the algorithm says. */
+  readonly warnings: readonly TranslationWarning[];
   /** Suggested lines for the configuration. */
   readonly configuration: readonly string[];
 }
@@ -24,6 +27,8 @@ export interface Translation {
 export interface TranslatedAlgorithm {
   readonly lines: readonly string[];
   readonly addedLabels: readonly AddedLabel[];
+  /** The places where the translation does not mean what the algorithm says. */
+  readonly warnings: readonly TranslationWarning[];
   /** The checksum of the algorithm. */
   readonly checksum: string;
   readonly configuration: readonly string[];
@@ -45,7 +50,7 @@ export function translate(source: Source, defaults: TranslationOptions = {}): Tr
     );
   const { text } = source;
   const translated = translateAlgorithm(source, span, defaults);
-  const { checksum, addedLabels, configuration } = translated;
+  const { checksum, addedLabels, warnings, configuration } = translated;
   const existing = existingLines(source, span);
   const lines = isSameTranslation(translated.lines, existing) ? existing : translated.lines;
   const translationSum = translationChecksum(lines);
@@ -65,7 +70,7 @@ export function translate(source: Source, defaults: TranslationOptions = {}): Tr
     body +
     end +
     text.slice(location.to);
-  return { text: result, isChanged: result !== text, addedLabels, configuration };
+  return { text: result, isChanged: result !== text, addedLabels, warnings, configuration };
 }
 
 const BEGIN = '\\* BEGIN TRANSLATION (chksum(pcal) = "" /\\ chksum(tla) = "")';
@@ -114,7 +119,8 @@ export function translateAlgorithm(
 ): TranslatedAlgorithm {
   const options = optionsIn(source, defaults);
   const parsed = withFairness(withTranslatorQuirks(parseAlgorithm(source, span)), options);
-  const { algorithm: divided, added } = divideIntoSteps(expandMacros(parsed), options);
+  const expanded = expandMacros(parsed);
+  const { algorithm: divided, added } = divideIntoSteps(expanded, options);
   const { algorithm: named, comments } = uniqueNames(divided);
   const algorithm = withAllCalls(named);
   const parts = featuresOf(algorithm);
@@ -123,6 +129,7 @@ export function translateAlgorithm(
   return {
     lines,
     addedLabels: added,
+    warnings: warningsOf(parsed, withAllCalls(expanded)),
     checksum: algorithmChecksum(algorithm, parts.pc),
     configuration: [
       'SPECIFICATION Spec',

@@ -117,6 +117,8 @@ export interface Algorithm {
   /** Processes, or one `main`. */
   readonly threads: readonly Process[] | readonly [Routine];
   readonly hasLabels: boolean;
+  /** A `fair` that follows the value of the last variable without a semicolon. */
+  readonly fairAfterValue: PcalLocation | undefined;
   /** Whether a `goto` is anywhere, and whether one of them goes to `Done`. */
   readonly jumps: 'none' | 'some' | 'done';
 }

@@ -4,12 +4,11 @@
  */
 import { compile } from '../compile/compile.ts';
 import type { Action, CompiledProgram, Host, ProgramParts } from '../compile/program.ts';
-import { asTlaError, TlaError } from '../errors.ts';
+import { asTlaError, isStackOverflow, TlaError, tooDeep } from '../errors.ts';
 import type { Model, NamedFormula } from '../model.ts';
 import type { Core } from '../semantic/core.ts';
 import type { TlaLocation } from '../source.ts';
 import { setContext } from '../stdlib/tlc-context.ts';
-import { string } from '../values/atoms.ts';
 import type { Value } from '../values/value.ts';
 import { DefinitionCache } from './definition-cache.ts';
 import { type ActionInstance, type Finding, SpeculationAborted } from './finding.ts';
@@ -43,9 +42,6 @@ interface EvaluatorOptions extends SearchOptions {
   readonly values?: SharedValues;
 }
 
-/** The only key that `TLCGet` may read during a speculative expansion. */
-const LEVEL = string('level');
-
 /** Thrown to break out of the loops of an action. */
 const STOP_VISITING = Symbol('stop');
 
@@ -68,6 +64,9 @@ export class Evaluator implements Host {
   found: (multiplicity: number) => void = ignore;
   /** While set, operators that depend on the order of expansion throw `SpeculationAborted`. */
   isSpeculating = false;
+  /** Whether the specification has evaluated `TLCSet("exit", TRUE)`. */
+  isExitRequested = false;
+  readonly usesCaches: boolean;
 
   readonly #parts: ProgramParts;
   readonly #assumptions: readonly Assertion[];
@@ -79,6 +78,7 @@ export class Evaluator implements Host {
     const { variables, view, symmetry } = model;
     const { isTemporal = false, environment = {}, onPrint, random = Math.random } = options;
     this.model = model;
+    this.usesCaches = options.caches ?? true;
     this.isTemporal = isTemporal;
     this.sharedValues = options.values;
     this.interner = new Interner(options.values);
@@ -86,7 +86,6 @@ export class Evaluator implements Host {
     this.id = this.interner.id;
     this.stats = new SearchStats(options);
     this.next = new Int32Array(variables.length);
-    // `body` resolves to a new node on each access, so read it once.
     this.#assumptions = model.assumptions.map(({ name = 'an ASSUME', body, at }) => ({
       name,
       node: body,
@@ -94,18 +93,23 @@ export class Evaluator implements Host {
     }));
     this.#parts = {
       variables,
+      usesCaches: this.usesCaches,
       init: model.init,
       next: model.next,
       states: [...model.constraints, ...model.invariants, ...model.initial],
       steps: [...model.actionConstraints, ...model.steps],
       temporal: isTemporal ? [...model.assumed, ...model.temporal.map(({ node }) => node)] : [],
+      stateValues: view === undefined ? [] : [view],
       values: [
-        ...[view, symmetry, model.postcondition?.node].flatMap((node) => node ?? []),
+        ...[symmetry, model.postcondition?.node].flatMap((node) => node ?? []),
         ...this.#assumptions.map(({ node }) => node),
       ],
     };
     setContext({
-      level: () => Math.max(1, this.stats.level),
+      exit: () => {
+        this.#abortIfSpeculating('TLCSet');
+        this.isExitRequested ||= !this.#isSilent;
+      },
       statistic: (name) => this.stats.statistic(name, model),
       print: (text) => {
         this.#abortIfSpeculating('Print or PrintT');
@@ -118,7 +122,7 @@ export class Evaluator implements Host {
       seed: options.seed ?? 1,
       registers: {
         get: (key) => {
-          if (key !== LEVEL) this.#abortIfSpeculating('TLCGet');
+          this.#abortIfSpeculating('TLCGet');
           return this.registers.get(key);
         },
         set: (key, value) => {
@@ -131,7 +135,7 @@ export class Evaluator implements Host {
     try {
       this.program = compile(this.#parts, this);
     } catch (error) {
-      throw this.locateError(error, ignore);
+      throw isStackOverflow(error) ? tooDeep(model.next?.at) : this.locateError(error, ignore);
     }
   }
 
@@ -146,6 +150,8 @@ export class Evaluator implements Host {
   readonly countIntermediate = (count: number): void => {
     if (!this.#isSilent) this.stats.generated += count;
   };
+
+  readonly level = (): number => this.stats.level;
 
   createCache(): DefinitionCache {
     return new DefinitionCache(this.interner);

@@ -2,15 +2,16 @@
  * Generates the successors of a state and checks them against the constraints and safety
  * properties. The results go to a sink: the search itself, or the log of a speculative expansion.
  */
-import type { Action, Predicate } from '../compile/program.ts';
+import type { Action, CompiledProgram, Predicate } from '../compile/program.ts';
 import type { NamedFormula } from '../model.ts';
-import { asEnumerated, type Value } from '../values/value.ts';
-import type { Evaluator } from './evaluator.ts';
+import type { Core } from '../semantic/core.ts';
+import type { Value } from '../values/value.ts';
+import type { Evaluator, Move } from './evaluator.ts';
 import { StopSearch, type Trace } from './finding.ts';
 import { GuardIndex, isDisabled } from './guard-index.ts';
 import { groupByReadSet, PredicateCache, type SuccessorCache } from './memoization.ts';
+import { keyWriterOf } from './state-key.ts';
 import type { StateSpace } from './state-space.ts';
-import { Symmetry } from './symmetry.ts';
 
 /** A compiled formula with its cache. */
 interface CheckedFormula {
@@ -46,10 +47,11 @@ export class Expander {
   readonly #invariants: readonly CheckedFormula[];
   readonly #steps: readonly CheckedFormula[];
   readonly #initialProperties: readonly CheckedFormula[];
-  readonly #view: (() => Value) | undefined;
   /** The key of the successor that is being processed. */
   readonly #key: Int32Array;
-  readonly #symmetry: Symmetry | undefined;
+  readonly #writeKey: (key: Int32Array) => void;
+  /** Whether a successor with a known key is sure to satisfy the state constraints. */
+  readonly #isKeyEnough: boolean;
   /** The state that is being expanded: its index (-1 for none), row and successor count. */
   #current = -1;
   readonly #row: Int32Array;
@@ -72,14 +74,17 @@ export class Expander {
       formulas.map((formula) => {
         const predicate = program.predicates.get(formula.node) as Predicate;
         const { reads = [] } = predicate;
-        const isCacheable = reads.length > 0 && reads.length <= Math.max(1, width - 1);
+        const isCacheable =
+          evaluator.usesCaches && reads.length > 0 && reads.length <= Math.max(1, width - 1);
         return {
           formula,
           predicate,
           cache: isCacheable ? new PredicateCache(reads, evaluator.interner) : undefined,
         };
       });
-    const { caches, uncached } = groupByReadSet(program.actions, width);
+    const { caches, uncached } = evaluator.usesCaches
+      ? groupByReadSet(program.actions, width)
+      : { caches: [], uncached: program.actions };
     this.evaluator = evaluator;
     this.#stateSpace = stateSpace;
     this.#row = new Int32Array(width);
@@ -87,20 +92,20 @@ export class Expander {
       stateSpace.keyWidth === undefined ? evaluator.next : new Int32Array(stateSpace.keyWidth);
     this.#caches = caches;
     this.#uncached = uncached;
-    this.#guardIndex = new GuardIndex([
-      ...caches.map(({ actions }) => actions),
-      ...uncached.map((action) => [action]),
-    ]);
+    this.#guardIndex = new GuardIndex(
+      evaluator.usesCaches
+        ? [...caches.map(({ actions }) => actions), ...uncached.map((action) => [action])]
+        : [],
+    );
     this.#constraints = checked(model.constraints);
     this.#actionConstraints = checked(model.actionConstraints);
     this.#invariants = checked(model.invariants);
     this.#steps = checked(model.steps);
     this.#initialProperties = checked(model.initial);
-    this.#view = model.view && program.expressions.get(model.view);
-    if (model.symmetry !== undefined && !isTemporal) {
-      const permutations = asEnumerated(evaluator.constant(model.symmetry)).items;
-      this.#symmetry = new Symmetry(permutations, evaluator.interner);
-    }
+    this.#writeKey = keyWriterOf(evaluator, this.#evaluateView);
+    this.#isKeyEnough =
+      model.view === undefined &&
+      !(isTemporal && this.#constraints.some(({ predicate }) => predicate.reads === undefined));
     evaluator.found = (multiplicity) => this.#onSuccessor(multiplicity);
   }
 
@@ -132,6 +137,24 @@ export class Expander {
       if (!isDisabled(mask, caches.length + i)) this.#runAction(uncached[i] as Action);
     if (this.#successors === 0 && this.evaluator.model.checkDeadlock)
       throw new StopSearch({ kind: 'deadlock', trace: sink.trace() });
+  }
+
+  /** Visits the steps between a stored state and others. It checks and counts nothing. */
+  visitSteps(index: number, visit: (to: number, successor: Int32Array, move: Move) => void): void {
+    const { evaluator } = this;
+    this.#current = index;
+    this.#stateSpace.states.read(index, this.#row);
+    for (const move of evaluator.movesFrom(this.#row))
+      evaluator.runMove(move, (successor) => {
+        this.#action = move.kind === 'action' ? move.action : undefined;
+        this.#isCurrentLoaded = true;
+        this.#isNextLoaded = true;
+        if (!this.#isInModel()) return 'continue';
+        if (this.#key !== evaluator.next) this.#writeKey(this.#key);
+        const to = this.#stateSpace.keys.find(this.#key, this.#key.length);
+        if (to >= 0) visit(to, successor, move);
+        return 'continue';
+      });
   }
 
   #replayOrRun(cache: SuccessorCache): void {
@@ -203,30 +226,50 @@ export class Expander {
     const isInitial = action === undefined;
     sink.count(action, multiplicity);
     const key = this.#key;
-    if (key !== next) this.#computeKey();
+    if (key !== next) this.#writeKey(key);
     const known = sink.find(key);
-    if (known >= 0) {
+    if (known >= 0 && this.#isKeyEnough) {
       if (isInitial) return;
       this.#requireAll('step', this.#steps);
       if (isTemporal && this.#allHold(this.#actionConstraints)) sink.addEdge(known);
       return;
     }
-    if (this.#allHold(this.#constraints) && (isInitial || this.#allHold(this.#actionConstraints))) {
-      const index = sink.add(key, next);
+    const isInModel = this.#isInModel();
+    if (isInModel) {
+      const index = known >= 0 ? known : sink.add(key, next);
       if (isTemporal && !isInitial) sink.addEdge(index);
     }
-    this.#requireAll('invariant', this.#invariants);
-    if (isInitial) this.#requireAll('initial', this.#initialProperties);
-    else this.#requireAll('step', this.#steps);
+    // As in TLC, a state outside the constraints is checked whenever it is generated.
+    if (known < 0 || !isInModel) {
+      this.#requireAll('invariant', this.#invariants);
+      if (isInitial) this.#requireAll('initial', this.#initialProperties);
+    }
+    if (!isInitial) this.#requireAll('step', this.#steps);
   }
 
-  #computeKey(): void {
-    const { next, id } = this.evaluator;
-    if (this.#view !== undefined) {
-      this.#loadStates(false);
-      this.#key[0] = id(this.#view());
-    } else this.#symmetry?.least(next, this.#key);
+  #isInModel(): boolean {
+    return (
+      this.#allHold(this.#constraints) &&
+      (this.#action === undefined || this.#allHold(this.#actionConstraints))
+    );
   }
+
+  readonly #evaluateView = (): Value => {
+    const { evaluator } = this;
+    const evaluate = ({ expressions }: CompiledProgram) =>
+      expressions.get(evaluator.model.view as Core)?.() as Value;
+    this.#loadStates(false);
+    try {
+      return evaluate(evaluator.program);
+    } catch (thrown) {
+      const state = evaluator.next.slice();
+      const error = evaluator.locateError(thrown, (program) => {
+        program.loadNext(state);
+        evaluate(program);
+      });
+      throw new StopSearch({ kind: 'error', error, trace: this.#sink.trace(state) });
+    }
+  };
 
   #allHold(formulas: readonly CheckedFormula[]): boolean {
     return formulas.length === 0 || this.#firstViolated(formulas) === undefined;

@@ -14,6 +14,8 @@ export interface Step {
   /** Undefined for an initial state. */
   readonly action: ActionInstance | undefined;
   readonly values: readonly Value[];
+  /** The record that the configuration's ALIAS shows in place of the variables. */
+  readonly alias?: { readonly names: readonly string[]; readonly values: readonly Value[] };
 }
 
 export interface Trace {
@@ -35,8 +37,11 @@ export type Finding =
   | { readonly kind: 'deadlock'; readonly trace: Trace }
   | { readonly kind: 'error'; readonly error: TlaError; readonly trace: Trace };
 
-/** Why a search ended without a verdict. `random` is a simulation, which is never exhaustive. */
-export type Limit = 'states' | 'time' | 'memory' | 'random';
+/**
+ * Why a search ended without a verdict. `random` is a simulation, which is never exhaustive, and
+ * `exit` is `TLCSet("exit", TRUE)`.
+ */
+export type Limit = 'states' | 'time' | 'memory' | 'random' | 'exit';
 
 /** Thrown to end a search. */
 export class StopSearch extends Error {

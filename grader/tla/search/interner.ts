@@ -110,6 +110,15 @@ export class Interner {
     return known >= 0 ? known : this.#add(row, width);
   }
 
+  /** Returns a function that gives the id of the tuple of the values whose ids `parts` give. */
+  tupleOf(parts: readonly (() => number)[]): () => number {
+    const row = new Int32Array(parts.length + 1).fill(TUPLE);
+    return () => {
+      for (let i = 0; i < parts.length; i++) row[i + 1] = (parts[i] as () => number)();
+      return this.idOfRow(row, row.length);
+    };
+  }
+
   /** Takes the lock and keeps it, so that the other threads can be terminated at any point. */
   lockPermanently(): void {
     if (this.#lock !== undefined) acquire(this.#lock);

@@ -3,7 +3,6 @@
  * are rows of value ids and are compared exactly, not by fingerprint as in TLC.
  */
 import type { Action } from '../compile/program.ts';
-import { asTlaError } from '../errors.ts';
 import { type CheckpointStore, CheckpointWriter } from './checkpoint.ts';
 import { Coverage } from './coverage.ts';
 import type { Evaluator } from './evaluator.ts';
@@ -65,13 +64,14 @@ export class Search implements SuccessorSink {
         }
         this.#expand(stats.expanded, source);
         const index = stats.expanded++;
+        if (this.evaluator.isExitRequested && stats.expanded < stats.distinct) limit = 'exit';
         if (
           index % CLOCK_CHECK_STATES !== 0 ||
           (index % LIMIT_CHECK_STATES !== 0 && !stats.isTimedOut)
         )
           continue;
         if (checkpointWriter?.isDue) checkpointWriter.save();
-        limit = stats.checkLimits();
+        limit ??= stats.checkLimits();
       }
       checkpointWriter?.save();
       return limit;
@@ -127,10 +127,6 @@ export class Search implements SuccessorSink {
 
   // --- traces
 
-  #traceTo(index: number): Trace {
-    return { steps: this.stepsAlong(this.stateSpace.pathTo(index)) };
-  }
-
   /** @param extraStates states that follow the path and need not be in the state space */
   stepsAlong(path: readonly number[], extraStates: readonly Int32Array[] = []): Step[] {
     const { evaluator } = this;
@@ -146,23 +142,6 @@ export class Search implements SuccessorSink {
   }
 
   // --- for the liveness checker
-
-  /**
-   * Evaluates a formula in a stored state. An error stops the search with the trace to that state.
-   */
-  evaluateAt(holds: () => boolean, state: number): boolean {
-    if (state % CLOCK_CHECK_STATES === 0 && this.evaluator.stats.isTimedOut)
-      throw new StopSearch('time');
-    try {
-      return holds();
-    } catch (error) {
-      throw new StopSearch({
-        kind: 'error',
-        error: asTlaError(error),
-        trace: this.#traceTo(state),
-      });
-    }
-  }
 
   /** Runs a check, and repeats it with location tracking if it fails without a location. */
   runWithLocations(check: () => Finding | undefined): Finding | Limit | undefined {

@@ -36,11 +36,11 @@ export function simulate(
   const pick = <Item>(items: readonly Item[]) => items[Math.floor(random() * items.length)];
   return runUntilStopped(() => {
     for (let run = 0; run < options.runs; run++) {
-      const limit = stats.checkLimits();
+      const limit = evaluator.isExitRequested ? 'exit' : stats.checkLimits();
       if (limit !== undefined) return limit;
       const steps: Step[] = [];
       let row: Int32Array | undefined;
-      while (steps.length < options.depth) {
+      while (steps.length < options.depth && !evaluator.isExitRequested) {
         stats.level = steps.length;
         const successors = successorsOf(evaluator, row, steps);
         const successor = pick(successors.filter(({ isInModel }) => isInModel));

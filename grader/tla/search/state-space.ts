@@ -57,6 +57,13 @@ export class StateSpace {
     return into;
   }
 
+  /** The level of each state: 1 for an initial one. */
+  levels(): Int32Array {
+    const levels = new Int32Array(this.parents.length);
+    for (let i = 0; i < levels.length; i++) levels[i] = (levels[this.parents.get(i)] ?? 0) + 1;
+    return levels;
+  }
+
   /** A shortest path from an initial state. */
   pathTo(index: number): number[] {
     const path: number[] = [];

@@ -3,6 +3,7 @@
  * Each state is looked up by a canonical representative of its orbit.
  */
 import { TlaError } from '../errors.ts';
+import type { TlaLocation } from '../source.ts';
 import { ModelValue } from '../values/atoms.ts';
 import { hash, mix } from '../values/hash.ts';
 import { domainOf, FunctionValue, SetValue, setOf, type Value } from '../values/value.ts';
@@ -150,8 +151,8 @@ export class Symmetry {
   readonly #images: Image[] = [];
   readonly #candidates: Image[];
 
-  constructor(functions: readonly Value[], interner: Interner) {
-    const all = groupGeneratedBy(functions.map(permutationOf));
+  constructor(functions: readonly Value[], interner: Interner, at: TlaLocation) {
+    const all = groupGeneratedBy(functions.map((value) => permutationOf(value, at)));
     for (let from = 0; from < all.length; from += BATCH_SIZE) {
       const batch = all.slice(from, from + BATCH_SIZE);
       const hashes = new ImageHashes(batch, interner);
@@ -187,17 +188,19 @@ export class Symmetry {
   }
 }
 
-function permutationOf(value: Value): Permutation {
+function permutationOf(value: Value, at: TlaLocation): Permutation {
   const permutation = value instanceof FunctionValue ? value : undefined;
   const pairs =
     permutation?.domain.keys.map((key, i) => [key, permutation.values[i]] as const) ?? [];
   if (
     permutation === undefined ||
-    pairs.some((pair) => pair.some((item) => !(item instanceof ModelValue)))
+    pairs.some((pair) => pair.some((item) => !(item instanceof ModelValue))) ||
+    pairs.some(([key]) => !permutation.values.includes(key))
   )
     throw new TlaError(
       'meaning',
       'SYMMETRY needs a set of permutations of model values, such as Permutations(Server)',
+      at,
     );
   return new Map(pairs as (readonly [ModelValue, ModelValue])[]);
 }

@@ -32,17 +32,22 @@ export interface Primitive {
   readonly run: (...args: never[]) => Value;
   /** Has side effects or hidden inputs, so it is never cached or evaluated eagerly. */
   readonly impure?: boolean;
+  /** Takes the level of the state in which it is evaluated as a further, last argument. */
+  readonly readsLevel?: boolean;
 }
+
+/** Identifies one INSTANCE statement. */
+export type Instance = number;
 
 export interface Definition {
   readonly name: string;
   readonly at: TlaLocation;
   readonly params: readonly Local[];
   /**
-   * Whether this is the substitution for a variable of an instantiated module. Under ENABLED its
-   * next value is unconstrained, rather than that of the substituted expression.
+   * Set if this is the substitution for a variable of an instantiated module. Under an ENABLED of
+   * that module its next value is unconstrained, rather than that of the substituted expression.
    */
-  readonly isVariable?: boolean;
+  readonly variableOf?: Instance | undefined;
   /** Resolved lazily. */
   readonly body: Core;
 }
@@ -102,13 +107,16 @@ export type Core = { readonly at: TlaLocation } & (
       readonly value: Core;
     }
   | {
-      readonly kind: 'prime' | 'enabled' | 'unchanged' | 'always' | 'eventually';
+      readonly kind: 'prime' | 'unchanged' | 'always' | 'eventually';
       readonly body: Core;
     }
+  /** `instance` is the one in whose module it is written; undefined in the root module. */
+  | { readonly kind: 'enabled'; readonly body: Core; readonly instance: Instance | undefined }
   | { readonly kind: 'box' | 'angle'; readonly action: Core; readonly subscript: Core }
   | {
       readonly kind: 'fair';
       readonly strong: boolean;
+      readonly instance: Instance | undefined;
       readonly action: Core;
       readonly subscript: Core;
     }

@@ -2,12 +2,21 @@
  * Loads the modules of a specification and builds their scopes: EXTENDS, INSTANCE with its
  * substitutions, and the overrides of the configuration.
  */
-import { TlaError } from '../errors.ts';
+import { isStackOverflow, TlaError, tooDeep } from '../errors.ts';
 import type { Source, TlaLocation } from '../source.ts';
 import type { Library } from '../stdlib/library.ts';
 import { parseModules } from '../syntax/parse.ts';
-import type { DefinitionUnit, Expr, Field, InstanceUnit, Module, Unit } from '../syntax/tree.ts';
-import type { Core, Definition, Local } from './core.ts';
+import type {
+  DefinitionUnit,
+  Expr,
+  Field,
+  InstanceUnit,
+  Module,
+  Name,
+  Unit,
+} from '../syntax/tree.ts';
+import type { Core, Definition, Instance, Local } from './core.ts';
+import { checkLevels, requireLevel } from './level-check.ts';
 import { paramsOf, Resolver } from './resolve.ts';
 import { type Entity, type InstanceParam, Scope } from './scope.ts';
 
@@ -20,6 +29,7 @@ interface LoadContext {
   readonly scopes: Map<string, Scope>;
   readonly hidden: readonly InstanceParam[];
   readonly within: readonly string[];
+  readonly instance?: Instance;
   substitute?(name: string, arity: number, at: TlaLocation, isVariable: boolean): Entity;
 }
 
@@ -40,7 +50,7 @@ class LazyDefinition implements Definition {
   readonly name: string;
   readonly at: TlaLocation;
   readonly params: readonly Local[];
-  readonly isVariable: boolean;
+  readonly variableOf: Instance | undefined;
   readonly #resolve: () => Core;
   #body: Core | undefined;
 
@@ -49,9 +59,9 @@ class LazyDefinition implements Definition {
     at: TlaLocation,
     params: readonly Local[],
     resolve: () => Core,
-    isVariable = false,
+    variableOf?: Instance,
   ) {
-    this.isVariable = isVariable;
+    this.variableOf = variableOf;
     this.name = name;
     this.at = at;
     this.params = params;
@@ -82,6 +92,7 @@ export class Modules {
   readonly #loading = new Set<Scope>();
   /** Definitions outside the library. All are resolved, even unused ones, to report errors. */
   readonly #userDefinitions: Definition[] = [];
+  readonly #substitutedVariables: Definition[] = [];
 
   /** @param file the modules in the specification's file; the first is the root */
   constructor(
@@ -94,6 +105,7 @@ export class Modules {
     this.resolver = new Resolver({
       replaced: (entity) => this.replaced(entity),
       declare: (units, scope) => this.#declareLocal(units, scope),
+      meaningOf: (name, scope) => this.#meaningOf(name, scope),
       libraryOf: (name) => library.modulesWith(name),
     });
     const [rootModule] = file;
@@ -162,7 +174,53 @@ export class Modules {
    * @throws {TlaError} for the first error
    */
   readAll(): void {
-    for (const definition of this.#userDefinitions) void definition.body;
+    for (const definition of this.#userDefinitions)
+      try {
+        checkLevels(definition.body);
+      } catch (error) {
+        throw isStackOverflow(error) ? tooDeep(definition.at) : error;
+      }
+    for (const { body } of this.assumptions) {
+      checkLevels(body);
+      requireLevel(body, 'constant', 'ASSUME');
+    }
+    for (const { body, name } of this.#substitutedVariables)
+      requireLevel(body, 'state', `the variable ${name} of an instance`);
+  }
+
+  /** TLA+ has no shadowing. Names of the community modules are free, as these change over time. */
+  #meaningOf({ name, at }: Name, scope: Scope): string | undefined {
+    const entity = this.#library.owns(at.source) ? undefined : scope.find(name);
+    switch (entity?.kind) {
+      case 'variable':
+      case 'constant':
+        return `a ${entity.kind}`;
+      case 'instance':
+        return 'an instance';
+      case 'local':
+        return 'bound';
+      case 'primitive':
+        return this.#library.isStandard(entity.primitive) ? 'a standard operator' : undefined;
+      case 'definition': {
+        const { source, line } = entity.definition.at;
+        // A submodule has the whole scope of its module, though it sees only what is above it.
+        if (this.#library.owns(source) || (source === at.source && line > at.line))
+          return undefined;
+        return `defined in ${source === at.source ? 'line ' : `${source.name}:`}${line}`;
+      }
+      default:
+        return undefined;
+    }
+  }
+
+  #requireNew(declared: Name, scope: Scope): void {
+    const meaning = this.#meaningOf(declared, scope);
+    if (meaning !== undefined)
+      throw new TlaError(
+        'meaning',
+        `${declared.name} is ${meaning} already: choose another name`,
+        declared.at,
+      );
   }
 
   #register(module: Module, outer?: Module): void {
@@ -197,7 +255,7 @@ export class Modules {
     if (known !== undefined) return known;
     const module = this.#module(name, at);
     const outer = this.#outer.has(module) ? outerScope : undefined;
-    const scope = new Scope(outer, undefined, [...load.within, name]);
+    const scope = new Scope(outer, undefined, [...load.within, name], load.instance);
     load.scopes.set(name, scope);
     this.#loading.add(scope);
     const isLibrary = this.#library.owns(module.at.source);
@@ -212,31 +270,33 @@ export class Modules {
         scope.add(key, entity, -1, false, declared);
     if (isLibrary)
       for (const [key, primitive] of natives) scope.add(key, { kind: 'primitive', primitive });
-    const recursive = new Set<string>();
+    const recursive = recursiveOrders(module.units);
     module.units.forEach((unit, order) => {
       switch (unit.kind) {
         case 'module':
+        case 'recursive':
           return;
         case 'constant':
+          this.#requireNew(unit, scope);
           scope.add(unit.name, this.#constant(unit, load), order, false, true);
           return;
         case 'variable':
+          this.#requireNew(unit, scope);
           scope.add(unit.name, this.#variable(unit, load), order, false, true);
-          return;
-        case 'recursive':
-          recursive.add(unit.name);
           return;
         case 'instance':
           this.#instance(unit, scope, load.hidden, order);
           return;
         case 'assumption': {
           const inner = new Scope(scope, order);
+          let resolved: Core | undefined;
           if (load.substitute === undefined && !unit.axiom)
             this.assumptions.push({
               name: unit.name,
               at: unit.at,
               get body() {
-                return resolver.resolve(unit.body, inner);
+                resolved ??= resolver.resolve(unit.body, inner);
+                return resolved;
               },
             });
           if (unit.name === undefined) return;
@@ -256,8 +316,13 @@ export class Modules {
           if (native !== undefined && native.params.length === unit.params.length)
             scope.add(unit.name, { kind: 'primitive', primitive: native }, order, unit.local);
           else {
-            const from = recursive.has(unit.name) ? -1 : order;
-            const definition = this.#define(unit, scope, load.hidden, from);
+            const definition = this.#define(
+              unit,
+              scope,
+              load.hidden,
+              order,
+              recursive.get(unit.name),
+            );
             if (!isLibrary) this.#userDefinitions.push(definition);
           }
         }
@@ -287,6 +352,7 @@ export class Modules {
     scope: Scope,
     hidden: readonly InstanceParam[],
     order: number,
+    visibleFrom = order,
   ): Definition {
     const before = scope.own(unit.name);
     if (before?.kind === 'definition' && before.definition.at.source === unit.at.source)
@@ -295,25 +361,25 @@ export class Modules {
         `${unit.name} is defined twice: first in line ${before.definition.at.line}`,
         unit.at,
       );
-    const inner = new Scope(scope, order < 0 ? undefined : order);
+    this.#requireNew(unit, scope);
+    const inner = new Scope(scope, order);
     const passed = hidden.map((item) => bindInstanceParam(item, inner));
     const own = unit.params.map((param) => this.resolver.bind(param, inner));
     const definition = new LazyDefinition(unit.name, unit.at, [...passed, ...own], () =>
       this.resolver.resolve(unit.body, inner),
     );
-    scope.add(unit.name, { kind: 'definition', definition, hidden }, order, unit.local);
+    scope.add(unit.name, { kind: 'definition', definition, hidden }, visibleFrom, unit.local);
     return definition;
   }
 
   /** Declares the definitions of a LET. */
   #declareLocal(units: readonly Unit[], scope: Scope): Definition[] {
     const definitions: Definition[] = [];
-    const recursive = new Set<string>();
+    const recursive = recursiveOrders(units);
     units.forEach((unit, order) => {
-      if (unit.kind === 'recursive') recursive.add(unit.name);
-      else if (unit.kind === 'instance') this.#instance(unit, scope, [], order);
+      if (unit.kind === 'instance') this.#instance(unit, scope, [], order);
       else if (unit.kind === 'definition')
-        definitions.push(this.#define(unit, scope, [], recursive.has(unit.name) ? -1 : order));
+        definitions.push(this.#define(unit, scope, [], order, recursive.get(unit.name)));
     });
     return definitions;
   }
@@ -325,7 +391,10 @@ export class Modules {
     order: number,
   ): void {
     const { name, params, local, module, at } = unit;
-    const prefix = `\0${++this.#instances}:`;
+    const instance = ++this.#instances;
+    const prefix = `\0${instance}:`;
+    const declared = new Set<string>();
+    const aliased = new Set<Entity>();
     const own = params.map(
       ({ name: param, arity }): InstanceParam => ({ key: `${prefix}${param}`, name: param, arity }),
     );
@@ -334,14 +403,19 @@ export class Modules {
     const outerScope = new Scope(scope, order);
     let opened: Scope | undefined;
     const open = () => {
-      opened ??= this.#load(
+      if (opened !== undefined) return opened;
+      opened = this.#load(
         module,
         {
           scopes: new Map(),
           hidden,
           within: scope.within,
-          substitute: (key, arity, declaredAt, isVariable) =>
-            this.#substitution({
+          instance,
+          substitute: (key, arity, declaredAt, isVariable) => {
+            declared.add(key);
+            return this.#substitution({
+              instance,
+              aliased,
               key,
               arity,
               declaredAt,
@@ -350,23 +424,34 @@ export class Modules {
               outerScope,
               hidden,
               own,
-            }),
+            });
+          },
         },
         at,
         scope,
       );
-      return opened;
+      const unknown = unit.substitutions.find((field) => !declared.has(field.name));
+      if (unknown === undefined) return opened;
+      throw new TlaError(
+        'meaning',
+        `${module} declares no constant or variable ${unknown.name}`,
+        unknown.at,
+      );
     };
     if (name === undefined) {
-      for (const { name: key, entity, declared } of open().exported())
-        if (!declared && scope.own(key) === undefined) scope.add(key, entity, order, local);
+      for (const { name: key, entity, declared: isDeclared } of open().exported())
+        if (!isDeclared && scope.own(key) === undefined) scope.add(key, entity, order, local);
       return;
     }
+    this.#requireNew({ name, at }, scope);
     scope.add(name, { kind: 'instance', name, params: own, open }, order, local);
   }
 
   /** The entity that replaces a constant or variable of an instantiated module. */
   #substitution(what: {
+    readonly instance: Instance;
+    /** The variables that stand directly for one of the instance. */
+    readonly aliased: Set<Entity>;
     readonly key: string;
     readonly arity: number;
     readonly declaredAt: TlaLocation;
@@ -383,7 +468,12 @@ export class Modules {
     if (plain !== undefined && !param && !own.some((item) => item.name === plain)) {
       const entity = outerScope.find(plain);
       const fits = entity !== undefined && paramsOf(entity).length === arity;
-      if (fits && (!isVariable || entity.kind === 'variable')) return entity;
+      if (fits && !isVariable) return entity;
+      // Two variables of the instance stay apart under its ENABLED, so only one can be an alias.
+      if (fits && entity.kind === 'variable' && !what.aliased.has(entity)) {
+        what.aliased.add(entity);
+        return entity;
+      }
       if (entity === undefined && substitution === undefined)
         throw new TlaError(
           'meaning',
@@ -421,10 +511,33 @@ export class Modules {
       substitution?.at ?? declaredAt,
       all,
       resolve,
-      isVariable,
+      isVariable ? what.instance : undefined,
     );
+    if (isVariable) this.#substitutedVariables.push(definition);
     return { kind: 'definition', definition, hidden };
   }
+}
+
+/**
+ * The position of each RECURSIVE declaration, from which on its name is visible.
+ * @throws {TlaError} if one has no definition with as many parameters
+ */
+function recursiveOrders(units: readonly Unit[]): Map<string, number> {
+  const orders = new Map<string, number>();
+  units.forEach((unit, order) => {
+    if (unit.kind !== 'recursive') return;
+    const { name, arity, at } = unit;
+    const defines = (other: Unit) =>
+      other.kind === 'definition' && other.name === name && other.params.length === arity;
+    if (!units.slice(order).some(defines))
+      throw new TlaError(
+        'meaning',
+        `no definition of ${name} with as many parameters follows this RECURSIVE`,
+        at,
+      );
+    orders.set(name, order);
+  });
+  return orders;
 }
 
 function bindInstanceParam({ key, name, arity }: InstanceParam, scope: Scope): Local {

@@ -24,6 +24,8 @@ export interface ResolverHost {
   replaced(entity: Entity): Entity;
   /** Adds the definitions of a LET. */
   declare(units: ExprOf<'let'>['units'], scope: Scope): Definition[];
+  /** What a name stands for where it is introduced, if that forbids introducing it. */
+  meaningOf(name: Name, scope: Scope): string | undefined;
   /** The modules of the library that define a name. */
   libraryOf(name: string): readonly string[];
 }
@@ -46,6 +48,8 @@ export class Resolver {
     const { at } = expr;
     const resolvePart = (part: Expr) => this.resolve(part, scope);
     switch (expr.kind) {
+      case 'decimal':
+        return failure(`${expr.text} is no integer; there are no decimals here`, at);
       case 'number':
         return { kind: 'literal', value: expr.value, at };
       case 'string':
@@ -163,8 +167,9 @@ export class Resolver {
           throw new TlaError('meaning', '@ means the old value, and only EXCEPT has one', at);
         return { kind: 'local', local: entity.local, at };
       }
-      case 'prime':
       case 'enabled':
+        return { kind: 'enabled', body: resolvePart(expr.body), instance: scope.instance, at };
+      case 'prime':
       case 'unchanged':
       case 'always':
       case 'eventually':
@@ -182,6 +187,7 @@ export class Resolver {
         return {
           kind: 'fair',
           strong,
+          instance: scope.instance,
           action: resolvePart(expr.action),
           subscript: resolvePart(expr.subscript),
           at,
@@ -223,9 +229,9 @@ export class Resolver {
   bind({ name, at, arity = 0 }: Name & { arity?: number }, scope: Scope): Local {
     if (scope.own(name) !== undefined)
       throw new TlaError('meaning', `${name} is bound twice here`, at);
-    const kind = scope.find(name)?.kind;
-    if (kind === 'variable' || kind === 'constant')
-      throw new TlaError('meaning', `${name} is a ${kind} already: bind another name`, at);
+    const meaning = this.#host.meaningOf({ name, at }, scope);
+    if (meaning !== undefined)
+      throw new TlaError('meaning', `${name} is ${meaning} already: bind another name`, at);
     const local = { name, arity };
     scope.add(name, { kind: 'local', local });
     return local;
@@ -389,6 +395,7 @@ export class Resolver {
 
   /** Resolves an operator that is built into the language. */
   #language(name: string, args: readonly Core[], scope: Scope, at: TlaLocation): Core {
+    if (name === '-+->') return failure('-+-> cannot be checked', at);
     const operator: LanguageOperator | undefined = LANGUAGE.get(name);
     if (operator === undefined) return this.#unknown(name, scope, at);
     const [left, right] = args as [Core, Core];

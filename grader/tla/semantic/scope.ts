@@ -1,7 +1,7 @@
 /** Symbol tables: the entities that names denote, and where they are visible. */
 import type { TlaLocation } from '../source.ts';
 import type { Value } from '../values/value.ts';
-import type { Definition, Local, Primitive } from './core.ts';
+import type { Definition, Instance, Local, Primitive } from './core.ts';
 
 /**
  * A parameter of `I(x) == INSTANCE M …`. Every definition of the instance takes it as a hidden
@@ -57,12 +57,16 @@ export class Scope {
 
   /** The enclosing modules, outermost first. Instantiating one of them would be a cycle. */
   readonly within: readonly string[];
+  /** The instance that this scope's module was loaded for; undefined for the root module. */
+  readonly instance: Instance | undefined;
 
   constructor(
     parent?: Scope,
     before = Number.POSITIVE_INFINITY,
     within: readonly string[] = parent?.within ?? [],
+    instance = parent?.instance,
   ) {
+    this.instance = instance;
     this.within = within;
     this.#parent = parent;
     this.#before = before;

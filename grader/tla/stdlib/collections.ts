@@ -92,6 +92,13 @@ function foldItems(op: Binary, base: Value, values: readonly Value[]): Value {
   return result;
 }
 
+/** `op(xn, … op(x1, base))`. TLC folds sets and functions in this order, which TLA+ leaves open. */
+function accumulate(op: Binary, base: Value, values: readonly Value[]): Value {
+  let result = base;
+  for (const value of values) result = op(value, result);
+  return result;
+}
+
 export const FOLDS: readonly Primitive[] = [
   primitive(
     'MapThenFoldSet',
@@ -112,10 +119,10 @@ export const FOLDS: readonly Primitive[] = [
 
 export const FINITE_SETS_EXT: readonly Primitive[] = [
   primitive('FoldSet', [2, 0, 0], 'any', (op: Binary, base: Value, set: Value) =>
-    foldItems(op, base, items(set)),
+    accumulate(op, base, items(set)),
   ),
   primitive('ReduceSet', [2, 0, 0], 'any', (op: Binary, set: Value, base: Value) =>
-    foldItems(op, base, items(set)),
+    accumulate(op, base, items(set)),
   ),
   primitive('kSubset', [0, 0], 'set', (size: Value, set: Value) => {
     if (typeof size !== 'number') return fail(`kSubset needs a number, not ${format(size)}`);
@@ -131,15 +138,17 @@ export const FUNCTIONS: readonly Primitive[] = [
     setOf([...asEnumeratedFunction(value, 'Range').values]),
   ),
   primitive('FoldFunction', [2, 0, 0], 'any', (op: Binary, base: Value, value: Value) =>
-    foldItems(op, base, asEnumeratedFunction(value, 'FoldFunction').values),
+    accumulate(op, base, asEnumeratedFunction(value, 'FoldFunction').values),
   ),
 ];
 
 export const SEQUENCES_EXT: readonly Primitive[] = [
-  primitive('ToSet', [0], 'set', (list: Value) => setOf([...sequence(list, 'ToSet')])),
+  primitive('ToSet', [0], 'set', (list: Value) =>
+    setOf([...asEnumeratedFunction(list, 'ToSet').values]),
+  ),
   primitive('SetToSeq', [0], 'function', (set: Value) => tuple(items(set))),
   primitive('FoldSeq', [2, 0, 0], 'any', (op: Binary, base: Value, list: Value) =>
-    foldItems(op, base, sequence(list, 'FoldSeq')),
+    accumulate(op, base, asEnumeratedFunction(list, 'FoldSeq').values),
   ),
   primitive('FoldLeft', [2, 0, 0], 'any', (op: Binary, base: Value, list: Value) =>
     sequence(list, 'FoldLeft').reduce((result, item) => op(result, item), base),

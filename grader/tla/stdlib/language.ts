@@ -70,6 +70,13 @@ export const NOT_IN = primitive(
 );
 export const UNION = primitive('\\cup', [0, 0], 'set', union as Run);
 export const DIFFERENCE = primitive('\\', [0, 0], 'set', difference as Run);
+export const SUBSET_OF = primitive('\\subseteq', [0, 0], 'boolean', isSubset as Run);
+export const POWER_SET = primitive(
+  'SUBSET',
+  [0],
+  'set',
+  ((set: Value) => new PowerSet(asSet(set))) as Run,
+);
 
 const PRIMITIVES = [
   EQUAL,
@@ -79,9 +86,9 @@ const PRIMITIVES = [
   UNION,
   DIFFERENCE,
   primitive('\\cap', [0, 0], 'set', intersection as Run),
-  primitive('\\subseteq', [0, 0], 'boolean', isSubset as Run),
+  SUBSET_OF,
   primitive('DOMAIN', [0], 'set', domain as Run),
-  primitive('SUBSET', [0], 'set', ((set: Value) => new PowerSet(asSet(set))) as Run),
+  POWER_SET,
   primitive('UNION', [0], 'set', unionOf as Run),
   primitive(
     '[->]',

@@ -11,6 +11,7 @@ import {
   SEQUENCES_EXT,
 } from './collections.ts';
 import { MODULE_SOURCES } from './module-sources.ts';
+import { SEQUENCE_SEARCH } from './sequence-search.ts';
 import { CSV, IO_UTILS, JSON_MODULE, RANDOMIZATION, TLC, TLC_EXT } from './tlc.ts';
 
 const NATIVES: Readonly<Record<string, readonly Primitive[]>> = {
@@ -25,7 +26,7 @@ const NATIVES: Readonly<Record<string, readonly Primitive[]>> = {
   Folds: FOLDS,
   FiniteSetsExt: FINITE_SETS_EXT,
   Functions: FUNCTIONS,
-  SequencesExt: SEQUENCES_EXT,
+  SequencesExt: [...SEQUENCES_EXT, ...SEQUENCE_SEARCH],
   Bitwise: BITWISE,
   IOUtils: IO_UTILS,
   Json: JSON_MODULE,
@@ -54,6 +55,11 @@ export class Library {
 
   owns(source: Source): boolean {
     return [...this.#sources.values()].includes(source);
+  }
+
+  /** Whether an operator belongs to a module of “Specifying Systems”. */
+  isStandard(primitive: Primitive): boolean {
+    return [...ALWAYS_NATIVE].some((name) => NATIVES[name]?.includes(primitive));
   }
 
   natives(name: string, isLibrary: boolean): ReadonlyMap<string, Primitive> {

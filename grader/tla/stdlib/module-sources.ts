@@ -15,14 +15,23 @@ const PROOFS = [
   'WellFoundedInduction',
   'FoldsTheorems',
   'GraphTheorems',
+  'QuorumTheorems',
   'RealTimeTheorems',
 ];
 
-const module = (name: string, extended: string, body: string) =>
-  `---- MODULE ${name} ----\n${extended === '' ? '' : `EXTENDS ${extended}\n`}${body}\n====\n`;
+/** Modules that import others with LOCAL INSTANCE, so that a user has to extend those as well. */
+const WITH_LOCAL_IMPORTS = new Set(
+  'Sequences Bags TLCExt BagsExt UndirectedGraphs DyadicRationals SVG'.split(' '),
+);
+
+function module(name: string, imported: string, body: string): string {
+  const imports = WITH_LOCAL_IMPORTS.has(name)
+    ? imported.replace(/(\w+),?/g, 'LOCAL INSTANCE $1')
+    : imported && `EXTENDS ${imported}`;
+  return `---- MODULE ${name} ----\n${imports}\n${body}\n====\n`;
+}
 
 const BAGS = String.raw`
-LOCAL Support(B) == DOMAIN B
 LOCAL Total(f) == LET RECURSIVE sum(_)
                       sum(S) == IF S = {} THEN 0
                                 ELSE LET x == CHOOSE x \in S : TRUE IN f[x] + sum(S \ {x})
@@ -95,40 +104,38 @@ Remove(s, e) == SelectSeq(s, LAMBDA x : x # e)
 ReplaceAll(s, old, new) == [i \in 1..Len(s) |-> IF s[i] = old THEN new ELSE s[i]]
 SelectInSeq(s, Test(_)) == LET found == Positions(s, Test)
                            IN  IF found = {} THEN 0 ELSE Min(found)
-SelectInSubSeq(s, from, to, Test(_)) == SelectInSeq(SubSeq(s, from, to), Test)
+LOCAL Shifted(i, from) == IF i = 0 THEN 0 ELSE i + from - 1
+SelectInSubSeq(s, from, to, Test(_)) == Shifted(SelectInSeq(SubSeq(s, from, to), Test), from)
 SelectLastInSeq(s, Test(_)) == LET found == Positions(s, Test)
                                IN  IF found = {} THEN 0 ELSE Max(found)
-SelectLastInSubSeq(s, from, to, Test(_)) == SelectLastInSeq(SubSeq(s, from, to), Test)
+SelectLastInSubSeq(s, from, to, Test(_)) == Shifted(SelectLastInSeq(SubSeq(s, from, to), Test), from)
 InsertAt(s, i, e) == SubSeq(s, 1, i - 1) \o <<e>> \o SubSeq(s, i, Len(s))
 ReplaceAt(s, i, e) == [s EXCEPT ![i] = e]
 RemoveAt(s, i) == SubSeq(s, 1, i - 1) \o SubSeq(s, i + 1, Len(s))
 RemoveFirstMatch(s, Test(_)) == LET i == SelectInSeq(s, Test) IN IF i = 0 THEN s ELSE RemoveAt(s, i)
 RemoveFirst(s, e) == RemoveFirstMatch(s, LAMBDA x : x = e)
 Cons(e, s) == <<e>> \o s
-Snoc(s, e) == Append(s, e)
+Snoc(e, s) == Append(s, e)
 Front(s) == SubSeq(s, 1, Len(s) - 1)
 Last(s) == s[Len(s)]
-IsPrefix(s, t) == Len(s) <= Len(t) /\ \A i \in 1..Len(s) : s[i] = t[i]
 IsStrictPrefix(s, t) == Len(s) < Len(t) /\ IsPrefix(s, t)
 IsSuffix(s, t) == IsPrefix(Reverse(s), Reverse(t))
 IsStrictSuffix(s, t) == Len(s) < Len(t) /\ IsSuffix(s, t)
 Prefixes(s) == {SubSeq(s, 1, n) : n \in 0..Len(s)}
 CommonPrefixes(S) == {p \in UNION {Prefixes(s) : s \in S} : \A s \in S : IsPrefix(p, s)}
-LongestCommonPrefix(S) == CHOOSE p \in CommonPrefixes(S) : \A q \in CommonPrefixes(S) : Len(q) <= Len(p)
 Suffixes(s) == {SubSeq(s, n, Len(s)) : n \in 1..Len(s) + 1}
 SeqMod(a, b) == IF a % b = 0 THEN b ELSE a % b
 FoldLeftDomain(Op(_, _), base, s) == FoldLeft(Op, base, [i \in 1..Len(s) |-> i])
 FoldRightDomain(Op(_, _), s, base) == FoldRight(Op, [i \in 1..Len(s) |-> i], base)
 Zip(s, t) == LET n == IF Len(s) <= Len(t) THEN Len(s) ELSE Len(t) IN [i \in 1..n |-> <<s[i], t[i]>>]
-Interleave(s, t) == FlattenSeq([i \in 1..Len(s) |-> << <<s[i]>>, <<t[i]>> >>])
+Interleave(s, t) == CASE Len(s) = Len(t) -> IF Len(s) = 0 THEN << <<>>, <<>> >>
+                                            ELSE FlattenSeq([i \in 1..Len(s) |-> << <<s[i]>>, <<t[i]>> >>])
 SubSeqs(s) == {SubSeq(s, i + 1, j) : i, j \in 0..Len(s)}
 AllSubSeqs(s) == {FoldRight(Cons, [i \in 1..Cardinality(D) |->
                      s[CHOOSE d \in D : Cardinality({e \in D : e <= d}) = i]], <<>>) :
                   D \in SUBSET DOMAIN s}
 IndexFirstSubSeq(s, t) == Min({i \in 1..Len(t) - Len(s) + 1 : SubSeq(t, i, i + Len(s) - 1) = s})
-ReplaceSubSeqAt(i, r, s, t) == SubSeq(t, 1, i - 1) \o r \o SubSeq(t, i + Len(s), Len(t))
-ReplaceFirstSubSeq(r, s, t) == IF \E i \in 1..Len(t) - Len(s) + 1 : SubSeq(t, i, i + Len(s) - 1) = s
-                               THEN ReplaceSubSeqAt(IndexFirstSubSeq(s, t), r, s, t) ELSE t`;
+ReplaceSubSeqAt(i, r, s, t) == SubSeq(t, 1, i - 1) \o r \o SubSeq(t, i + Len(s), Len(t))`;
 
 const BAGS_EXT = String.raw`
 BagAdd(B, x) == IF x \in DOMAIN B THEN [B EXCEPT ![x] = @ + 1]
@@ -139,8 +146,11 @@ BagRemove(B, x) == IF x \notin DOMAIN B THEN B
 MapThenFoldBag(Op(_, _), base, F(_), Pick(_), B) ==
   LET RECURSIVE times(_, _)
       times(n, x) == IF n = 1 THEN Op(base, F(x)) ELSE Op(times(n - 1, x), F(x))
-  IN  MapThenFoldSet(Op, base, LAMBDA x : times(B[x], x), Pick, DOMAIN B)
-FoldBag(Op(_, _), base, B) == MapThenFoldBag(Op, base, LAMBDA x : x, LAMBDA S : CHOOSE x \in S : TRUE, B)
+  IN  MapThenFoldSet(Op, base, LAMBDA x : times(B[x], x), LAMBDA S : CHOOSE x \in S : TRUE, DOMAIN B)
+FoldBag(Op(_, _), base, B) ==
+  LET RECURSIVE copies(_, _, _)
+      copies(n, x, result) == IF n = 0 THEN result ELSE copies(n - 1, x, Op(result, x))
+  IN  FoldSet(LAMBDA x, result : copies(B[x], x, result), base, DOMAIN B)
 SumBag(B) == FoldBag(LAMBDA x, y : x + y, 0, B)
 ProductBag(B) == FoldBag(LAMBDA x, y : x * y, 1, B)`;
 
@@ -182,7 +192,7 @@ DirectedSubgraph(G) == {H \in [node : SUBSET G.node, edge : SUBSET (G.node \X G.
 Transpose(G) == [node |-> G.node, edge |-> {<<e[2], e[1]>> : e \in G.edge}]
 IsUndirectedGraph(G) == IsDirectedGraph(G) /\ \A e \in G.edge : <<e[2], e[1]>> \in G.edge
 UndirectedSubgraph(G) == {H \in DirectedSubgraph(G) : IsUndirectedGraph(H)}
-Path(G) == {p \in SeqOf(G.node, Cardinality(G.node) + 1) :
+Path(G) == {p \in Seq(G.node) :
               p # <<>> /\ \A i \in 1..Len(p) - 1 : <<p[i], p[i + 1]>> \in G.edge}
 SimplePath(G) == {p \in SeqOf(G.node, Cardinality(G.node)) :
                     /\ p # <<>>
@@ -192,30 +202,30 @@ LOCAL Reached(G, m) == LET RECURSIVE grow(_)
                            grow(S) == LET T == S \cup {e[2] : e \in {d \in G.edge : d[1] \in S}}
                                       IN  IF T = S THEN S ELSE grow(T)
                        IN  grow({m})
-AreConnectedIn(m, n, G) == n \in Reached(G, m)
+AreConnectedIn(m, n, G) == m \in G.node /\ n \in Reached(G, m)
 ConnectionsIn(G) == [m, n \in G.node |-> AreConnectedIn(m, n, G)]
 IsStronglyConnected(G) == \A m, n \in G.node : AreConnectedIn(m, n, G)
-IsTreeWithRoot(G, r) == /\ IsDirectedGraph(G)
+IsTreeWithRoot(G, r) == /\ IsDirectedGraph(G) /\ r \in G.node
                         /\ \A e \in G.edge : e[1] # r /\ \A f \in G.edge : e[1] = f[1] => e = f
                         /\ \A n \in G.node : AreConnectedIn(n, r, G)
 IsBipartiteWithPartitions(G, U, V) ==
-  /\ U \cap V = {}
+  /\ U \cap V = {} /\ G.node \subseteq U \cup V
   /\ \A e \in G.edge : (e[1] \in U /\ e[2] \in V) \/ (e[1] \in V /\ e[2] \in U)
 HasCycle(G) == \E e \in G.edge : AreConnectedIn(e[2], e[1], G)
 IsDag(G) == IsDirectedGraph(G) /\ ~HasCycle(G)
-DirectedGraphs(nodes) == [node : {nodes}, edge : SUBSET (nodes \X nodes)]
 Successors(G, n) == {e[2] : e \in {d \in G.edge : d[1] = n}}
 Predecessors(G, n) == {e[1] : e \in {d \in G.edge : d[2] = n}}
 AllSuccessors(G, S) == UNION {Successors(G, n) : n \in S}
 AllPredecessors(G, S) == UNION {Predecessors(G, n) : n \in S}
-Ancestors(G, n) == Reached(Transpose(G), n) \ {n}
-Descendants(G, n) == Reached(G, n) \ {n}
+Descendants(G, n) == UNION {Reached(G, m) : m \in Successors(G, n)}
+Ancestors(G, n) == Descendants(Transpose(G), n)
+GraphUnion(G, H) == [node |-> G.node \cup H.node, edge |-> G.edge \cup H.edge]
 InDegree(G, n) == Cardinality(Predecessors(G, n))
 OutDegree(G, n) == Cardinality(Successors(G, n))
 Roots(G) == {n \in G.node : Predecessors(G, n) = {}}
 Leaves(G) == {n \in G.node : Successors(G, n) = {}}
 EmptyGraph == [node |-> {}, edge |-> {}]
-Graphs(nodes) == DirectedGraphs(nodes)`;
+Graphs(nodes) == [node : {nodes}, edge : SUBSET (nodes \X nodes)]`;
 
 const UNDIRECTED_GRAPHS = String.raw`
 LOCAL Pair(a, b) == {a, b}
@@ -224,7 +234,7 @@ IsUndirectedGraph(G) == /\ G = [node |-> G.node, edge |-> G.edge]
 IsLoopFreeUndirectedGraph(G) == /\ IsUndirectedGraph(G)
                                 /\ \A e \in G.edge : Cardinality(e) = 2
 UndirectedSubgraph(G) == {H \in [node : SUBSET G.node, edge : SUBSET G.edge] : IsUndirectedGraph(H)}
-Path(G) == {p \in SeqOf(G.node, Cardinality(G.node) + 1) :
+Path(G) == {p \in Seq(G.node) :
               p # <<>> /\ \A i \in 1..Len(p) - 1 : Pair(p[i], p[i + 1]) \in G.edge}
 SimplePath(G) == {p \in SeqOf(G.node, Cardinality(G.node)) :
                     /\ p # <<>>
@@ -235,8 +245,9 @@ LOCAL Reached(G, m) == LET RECURSIVE grow(_)
                                       IN  IF T = S THEN S ELSE grow(T)
                        IN  grow({m})
 ConnectedComponents(G) == {Reached(G, m) : m \in G.node}
-AreConnectedIn(m, n, G) == n \in Reached(G, m)
-IsStronglyConnected(G) == \A m, n \in G.node : AreConnectedIn(m, n, G)`;
+AreConnectedIn(m, n, G) == m \in G.node /\ n \in Reached(G, m)
+IsStronglyConnected(G) == ConnectedComponents(G) = {G.node}
+UndirectedGraphs(nodes) == [node : {nodes}, edge : SUBSET {Pair(a, b) : a, b \in nodes}]`;
 
 const VECTOR_CLOCKS = String.raw`
 LOCAL Entry(clock, n) == IF n \in DOMAIN clock THEN clock[n] ELSE 0
@@ -304,7 +315,12 @@ export const MODULE_SOURCES: Readonly<Record<string, string | undefined>> = {
 Trace == Assert(FALSE, "TLCExt!Trace is not supported")
 CounterExample == Assert(FALSE, "TLCExt!CounterExample is not supported")
 TLCCache(expr, closure) == expr
-TLCFP(value) == value
+TLCDefer(expr) == TRUE
+ToTrace(counterExample) == Assert(FALSE, "TLCExt!ToTrace is not supported")
+AssertError(message, expr) == Assert(FALSE, "TLCExt!AssertError is not supported")
+AssertEq(a, b) == a = b \\/ (PrintT("Assertion failed") /\\ PrintT(a) /\\ PrintT(b) /\\ FALSE)
+TLCGetAndSet(key, Op(_, _), value, default) ==
+  CHOOSE old \\in {TLCGetOrDefault(key, default)} : TLCSet(key, Op(old, value))
 PickSuccessor(expr) == expr`,
   ),
   Randomization: module('Randomization', '', ''),
@@ -331,16 +347,16 @@ RTnow(v) == LET NowNext == now' \in {r \in Real : r > now} /\ UNCHANGED v
     'Sequences, Naturals, FiniteSets, FiniteSetsExt, Folds, Functions, Bags, TLC',
     SEQUENCES_EXT,
   ),
-  BagsExt: module('BagsExt', 'Bags, Integers, Folds', BAGS_EXT),
+  BagsExt: module('BagsExt', 'Integers, Folds, FiniteSetsExt', BAGS_EXT),
   Bitwise: module('Bitwise', '', ''),
   Relation: module('Relation', 'Naturals, FiniteSets', RELATION),
-  Graphs: module('Graphs', 'Naturals, Sequences, SequencesExt, FiniteSets', GRAPHS),
+  Graphs: module('Graphs', 'Naturals, Sequences, SequencesExt, FiniteSets, Relation', GRAPHS),
   UndirectedGraphs: module(
     'UndirectedGraphs',
     'Naturals, Sequences, SequencesExt, FiniteSets',
     UNDIRECTED_GRAPHS,
   ),
-  VectorClocks: module('VectorClocks', 'Naturals, Sequences', VECTOR_CLOCKS),
+  VectorClocks: module('VectorClocks', 'Naturals, Sequences, Functions', VECTOR_CLOCKS),
   DyadicRationals: module('DyadicRationals', 'Integers, Sequences, TLC', DYADIC),
   Combinatorics: module(
     'Combinatorics',

@@ -6,8 +6,8 @@ import { string } from '../values/atoms.ts';
 import type { Value } from '../values/value.ts';
 
 export interface TlcContext {
-  /** The level of the state that is being expanded; 1 for initial states. */
-  level(): number;
+  /** Ends the search after the state that is being expanded. */
+  exit(): void;
   /** `TLCGet("distinct")` and the like; undefined for what is not known. */
   statistic(name: string): Value | undefined;
   /** `PrintT` */
@@ -23,7 +23,7 @@ export interface TlcContext {
 }
 
 const IDLE: TlcContext = {
-  level: () => 1,
+  exit: () => {},
   statistic: () => undefined,
   print: () => {},
   random: () => 0.5,

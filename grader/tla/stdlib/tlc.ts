@@ -3,13 +3,13 @@ import { fail } from '../errors.ts';
 import type { Primitive } from '../semantic/core.ts';
 import { modelValue, StringValue, string } from '../values/atoms.ts';
 import { format, formatUntruncated } from '../values/format.ts';
+import { hash } from '../values/hash.ts';
 import { ANYTHING, FunctionSet, ProductSet, union } from '../values/sets.ts';
 import {
   asEnumerated,
   asSet,
   type Domain,
   domainOf,
-  equal,
   FunctionValue,
   isFunction,
   isSet,
@@ -79,17 +79,34 @@ function randomElement(value: Value): Value {
   return all.length === 0 ? fail('RandomElement of the empty set has no value') : pick(all);
 }
 
-function get(key: Value): Value {
+const LEVEL = string('level');
+const EXIT = string('exit');
+
+/** A system property of TLC's, such as "-Dname". Here it is a register. */
+const isProperty = (key: Value) => key instanceof StringValue && key.text.startsWith('-D');
+
+function lookUp(key: Value, level: number): Value | undefined {
+  if (key === LEVEL) return level;
   const register = currentContext().registers.get(key);
-  if (register !== undefined) return register;
-  if (key instanceof StringValue) {
-    if (key.text === 'level') return currentContext().level();
-    // Whether actions can be composed with \cdot.
-    if (key.text.endsWith('Tool.cdot')) return string('true');
-    const statistic = currentContext().statistic(key.text);
-    if (statistic !== undefined) return statistic;
-  }
-  return fail(`TLCGet(${format(key)}) has no value`);
+  if (register !== undefined || !(key instanceof StringValue)) return register;
+  // Whether actions can be composed with \cdot.
+  if (key.text.endsWith('Tool.cdot')) return string('true');
+  return isProperty(key) ? key : currentContext().statistic(key.text);
+}
+
+function get(key: Value, level: number): Value {
+  return lookUp(key, level) ?? fail(`TLCGet(${format(key)}) has no value`);
+}
+
+function store(key: Value, value: Value): boolean {
+  const isNamed = key instanceof StringValue && key.text.startsWith('s:');
+  if (key === EXIT) {
+    if (value === true) currentContext().exit();
+  } else if (isProperty(key)) currentContext().registers.set(key, string(formatUntruncated(value)));
+  else if (isNamed || (typeof key === 'number' && key >= 0))
+    currentContext().registers.set(key, forceValue(value));
+  else fail(`TLCSet needs a natural number, "s:name" or "exit", not ${format(key)}`);
+  return true;
 }
 
 export const TLC: readonly Primitive[] = [
@@ -121,17 +138,8 @@ export const TLC: readonly Primitive[] = [
         ),
   ),
   primitive('JavaTime', [], 'number', () => Math.floor(Date.now() / 1000) & 0x7fffffff, true),
-  primitive('TLCGet', [0], 'any', get, true),
-  primitive(
-    'TLCSet',
-    [0, 0],
-    'boolean',
-    (key: Value, value: Value) => {
-      currentContext().registers.set(key, forceValue(value));
-      return true;
-    },
-    true,
-  ),
+  { ...primitive('TLCGet', [0], 'any', get, true), readsLevel: true },
+  primitive('TLCSet', [0, 0], 'boolean', store, true),
   primitive('TLCEval', [0], 'any', forceValue),
   primitive(
     ':>',
@@ -159,9 +167,14 @@ export const TLC_EXT: readonly Primitive[] = [
       ? modelValue(name.text)
       : fail(`TLCModelValue needs a string, not ${format(name)}`),
   ),
-  primitive('AssertEq', [0, 0], 'boolean', (a: Value, b: Value) =>
-    equal(a, b) ? true : fail(`AssertEq: ${format(a)} is not ${format(b)}`),
+  primitive(
+    'TLCGetOrDefault',
+    [0, 0],
+    'any',
+    (key: Value, other: Value) => currentContext().registers.get(key) ?? other,
+    true,
   ),
+  primitive('TLCFP', [0], 'number', (value: Value) => hash(value) & 0x7fffffff),
   primitive('TLCNoOp', [0], 'any', (value: Value) => value),
 ];
 

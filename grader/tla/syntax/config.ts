@@ -1,6 +1,9 @@
 /** Parses a configuration: the `.cfg` file of a specification, in TLC's format. */
 import { TlaError } from '../errors.ts';
 import { locationAt, type Source, type TlaLocation } from '../source.ts';
+import { configTokensOf, embeddedConfig } from './config-tokens.ts';
+import { lex } from './lex.ts';
+import { ALIASES, INFIX, POSTFIX } from './operators.ts';
 
 export type ConfigValue =
   | number
@@ -12,6 +15,8 @@ export type ConfigValue =
 export interface ConstantAssignment {
   readonly name: string;
   readonly value: ConfigValue;
+  /** `Cost(1) = 5` gives an operator its value for these arguments. */
+  readonly args?: readonly ConfigValue[];
   /** `N = [Module]3`: only the N of that module. */
   readonly module: string | undefined;
   readonly at: TlaLocation;
@@ -43,7 +48,8 @@ export interface Config {
   readonly view: Named | undefined;
   readonly postcondition: Named | undefined;
   readonly checkDeadlock: boolean;
-  /** Statements that only change what TLC prints. */
+  readonly alias: Named | undefined;
+  /** @deprecated Use `alias`. */
   readonly ignored: readonly Named[];
 }
 
@@ -60,7 +66,7 @@ type Section =
   | 'view'
   | 'postcondition'
   | 'checkDeadlock'
-  | 'ignored';
+  | 'alias';
 
 const STATEMENTS: Readonly<Record<string, Section>> = {
   CONSTANT: 'constants',
@@ -80,7 +86,9 @@ const STATEMENTS: Readonly<Record<string, Section>> = {
   VIEW: 'view',
   POSTCONDITION: 'postcondition',
   CHECK_DEADLOCK: 'checkDeadlock',
-  ALIAS: 'ignored',
+  ALIAS: 'alias',
+  'ACTION-CONSTRAINT': 'actionConstraints',
+  'ACTION-CONSTRAINTS': 'actionConstraints',
 };
 
 /** Statements that take a single name. */
@@ -93,13 +101,10 @@ const SINGLE_NAME_SECTIONS = new Set([
   'postcondition',
 ]);
 
-const TOKEN = /\(\*[\s\S]*?\*\)|\\\*.*|"[^"\n]*"|<-|[\w!]+|[{}[\],=-]|\S/g;
-
 /** @throws {TlaError} where it is malformed */
-export function parseConfig(source: Source): Config {
-  const tokens = [...source.text.matchAll(TOKEN)].flatMap(([text], i, all) =>
-    text.startsWith('(*') || text.startsWith('\\*') ? [] : [{ text, offset: all[i]?.index ?? 0 }],
-  );
+export function parseConfig(file: Source): Config {
+  const source = embeddedConfig(file) ?? file;
+  const tokens = configTokensOf(source);
   let next = 0;
   const locate = () => locationAt(source, tokens[next]?.offset ?? source.text.length);
   const fail = (what: string): never => {
@@ -125,20 +130,32 @@ export function parseConfig(source: Source): Config {
   const expect = (text: string) => {
     if (!accept(text)) fail(`expected “${text}”`);
   };
-  const value = (): ConfigValue => {
-    if (accept('{')) {
-      const set: ConfigValue[] = [];
-      while (!accept('}')) {
-        if (set.length > 0) expect(',');
-        set.push(value());
-      }
-      return { set };
+  const operator = (what: string): Named => {
+    const text = tokens[next]?.text ?? '';
+    const name = ALIASES.get(text) ?? text;
+    if (name === '=' || !(INFIX.has(name) || POSTFIX.has(name))) return word(what);
+    const at = locate();
+    next++;
+    return { name, at };
+  };
+  const valuesUpTo = (end: string): ConfigValue[] => {
+    const values: ConfigValue[] = [];
+    while (!accept(end)) {
+      if (values.length > 0) expect(',');
+      values.push(value());
     }
-    if (accept('-')) return -Number(word('a number').name);
+    return values;
+  };
+  const value = (): ConfigValue => {
+    if (accept('{')) return { set: valuesUpTo('}') };
+    if (accept('-'))
+      return /^\d+$/.test(tokens[next]?.text ?? '')
+        ? 0 - Number(word('a number').name)
+        : fail('expected a number');
     const text = tokens[next]?.text ?? '';
     if (text.startsWith('"')) {
       next++;
-      return { string: text.slice(1, -1) };
+      return { string: lex({ name: source.name, text })[0]?.text ?? '' };
     }
     const { name } = word('a value: a number, a string, a name or a set of them');
     if (/^\d+$/.test(name)) return Number(name);
@@ -164,16 +181,24 @@ export function parseConfig(source: Source): Config {
       next++;
       continue;
     }
-    if (section === undefined) fail(`expected a statement: ${Object.keys(STATEMENTS).join(', ')}`);
-    const { name, at } = word('a name');
+    if (section === undefined)
+      fail(
+        `expected a statement: ${Object.keys(STATEMENTS)
+          .filter((name) => !name.includes('-'))
+          .join(', ')}`,
+      );
+    if (section === 'checkDeadlock' && text !== 'TRUE' && text !== 'FALSE')
+      fail('expected TRUE or FALSE');
+    const { name, at } = section === 'constants' ? operator('a name') : word('a name');
     if (section === 'constants') {
       if (accept('<-')) {
         const where = module();
-        overrides.push({ name, by: word('a definition').name, module: where, at });
+        overrides.push({ name, by: operator('a definition').name, module: where, at });
       } else {
+        const args = accept('(') ? { args: valuesUpTo(')') } : {};
         if (!accept('=')) fail(`expected = or <- after ${name}`);
         const where = module();
-        assignments.push({ name, value: value(), module: where, at });
+        assignments.push({ name, value: value(), ...args, module: where, at });
       }
     } else if (section === 'checkDeadlock') checkDeadlock = name !== 'FALSE';
     else {
@@ -214,6 +239,7 @@ export function parseConfig(source: Source): Config {
     view: single('view'),
     postcondition: single('postcondition'),
     checkDeadlock,
-    ignored: lists.ignored ?? [],
+    alias: single('alias'),
+    ignored: lists.alias ?? [],
   };
 }

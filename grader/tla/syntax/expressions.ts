@@ -19,6 +19,9 @@ function tighterSide(
   return same && first.chains ? 'left' : undefined;
 }
 
+/** Every later pass recurses as deep as the parser, and must not overflow the stack. */
+const NESTING_MAX = 500;
+
 interface OuterOperator {
   readonly symbol: string;
   readonly precedence: Precedence;
@@ -27,15 +30,31 @@ interface OuterOperator {
 export abstract class ExpressionParser extends Cursor {
   /** Parenthesized expressions and bulleted lists, which are not flattened: `(a /\ b) /\ c`. */
   readonly #delimited = new Set<Expr>();
+  #depth = 0;
 
   /** Parses the next definition of a LET. */
   protected abstract definitions(): Unit[];
 
   /** Parses an expression up to the first operator that binds less tightly than `outer`. */
   protected expression(outer?: OuterOperator): Expr {
+    if (++this.#depth > NESTING_MAX)
+      throw new TlaError(
+        'syntax',
+        `this is nested more than ${NESTING_MAX} deep: give its parts names`,
+        this.raw(),
+      );
+    try {
+      return this.#operations(outer);
+    } finally {
+      this.#depth--;
+    }
+  }
+
+  #operations(outer: OuterOperator | undefined): Expr {
     let left = this.#operand();
     for (;;) {
-      const token = this.peek();
+      const prefixLength = this.#instancePrefixLength();
+      const token = prefixLength === 0 ? this.peek() : this.raw(prefixLength);
       const precedence = token?.kind === 'symbol' ? INFIX.get(token.text) : undefined;
       if (token === undefined || precedence === undefined) return left;
       if (outer !== undefined) {
@@ -48,9 +67,23 @@ export abstract class ExpressionParser extends Cursor {
             token,
           );
       }
+      const path: PathPart[] = [];
+      for (; this.raw() !== token; this.next++) path.push({ ...this.name(), args: [] });
       this.next++;
-      left = this.#infix(token, left, this.expression({ symbol: token.text, precedence }));
+      const right = this.expression({ symbol: token.text, precedence });
+      left =
+        path.length === 0
+          ? this.#infix(token, left, right)
+          : { ...operation(token.text, [left, right], token), path };
     }
+  }
+
+  /** The number of tokens of `I!J!` in front of an infix operator, as in `a I!J!+ b`. */
+  #instancePrefixLength(): number {
+    let length = 0;
+    if (this.peek() === undefined) return length;
+    while (this.raw(length).kind === 'name' && isWord(this.raw(length + 1), '!')) length += 2;
+    return isWord(this.raw(length), '=') ? 0 : length;
   }
 
   #infix(at: Token, left: Expr, right: Expr): Expr {
@@ -118,8 +151,13 @@ export abstract class ExpressionParser extends Cursor {
   #primary(at: Token): Expr {
     if (at.kind === 'number') {
       this.next++;
-      if (at.text.includes('.'))
-        throw new TlaError('syntax', `${at.text} is no integer; there are no decimals here`, at);
+      if (at.text.includes('.')) return { kind: 'decimal', text: at.text, at };
+      if (!Number.isSafeInteger(Number(at.text)))
+        throw new TlaError(
+          'syntax',
+          `${at.text} is beyond the integers that can be computed here (2^53)`,
+          at,
+        );
       return { kind: 'number', value: Number(at.text), at };
     }
     if (at.kind === 'string') {
@@ -159,9 +197,13 @@ export abstract class ExpressionParser extends Cursor {
         return this.#brackets(at);
       case '-.':
         this.next++;
-        return operation('-.', [], at);
+        return operation('-.', this.#arguments(), at);
       default:
-        return this.fail('expected an expression');
+        // An operator can also be applied in front of its arguments: `+(1, 2)`.
+        if (!(INFIX.has(at.text) || POSTFIX.has(at.text)) || !isWord(this.raw(1), '('))
+          return this.fail('expected an expression');
+        this.next++;
+        return operation(at.text, this.#arguments(), at);
     }
   }
 
@@ -417,7 +459,7 @@ export abstract class ExpressionParser extends Cursor {
         selectors.push(token.kind === 'number' ? Number(token.text) : ':');
         continue;
       }
-      if (selectors.length > 0 || (token.kind === 'symbol' && !INFIX.has(token.text)))
+      if (selectors.length > 0 || (token.kind === 'symbol' && !isOperator(token)))
         throw new TlaError(
           'syntax',
           `the part ${quote(`!${token.text}`)} of an expression cannot be selected; numbers and ! : can`,
@@ -439,16 +481,22 @@ export abstract class ExpressionParser extends Cursor {
   }
 
   /** An expression, or an operator such as the `+` of `Fold(+, 0, s)`. */
-  protected argument(): Expr {
+  protected argument(isOperatorExpected = false): Expr {
     const token = this.raw();
     const after = this.raw(1);
     const ends = isWord(after, ',') || isWord(after, ')');
-    if (token.kind === 'symbol' && ends && (INFIX.has(token.text) || token.text === '-.')) {
+    if ((ends || isOperatorExpected) && isOperator(token)) {
       this.next++;
       return operation(token.text, [], token);
     }
     return this.expression();
   }
+}
+
+/** Whether a token names an operator that is not written like a call. */
+function isOperator({ kind, text }: Token): boolean {
+  if (kind !== 'symbol' && kind !== 'name') return false;
+  return INFIX.has(text) || PREFIX.has(text) || POSTFIX.has(text) || text === '-.';
 }
 
 function operation(name: string, args: readonly Expr[], at: TlaLocation): ExprOf<'operation'> {

@@ -214,7 +214,9 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
     const unicode = UNICODE.get(char);
     if (unicode !== undefined) {
       at++;
-      push('symbol', unicode, start);
+      const hasSubscript = unicode === '>>' && text[at] === '_';
+      if (hasSubscript) at++;
+      push('symbol', hasSubscript ? '>>_' : unicode, start);
       continue;
     }
     if (char === 'ℕ' || char === 'ℤ') {

@@ -41,6 +41,10 @@ const THEOREM_WORDS = new Set(['THEOREM', 'LEMMA', 'PROPOSITION', 'COROLLARY']);
 const ASSUME_WORDS = new Set(['ASSUME', 'ASSUMPTION', 'AXIOM']);
 const PROOF_WORDS = new Set('PROOF BY OBVIOUS OMITTED USE HIDE'.split(' '));
 
+/** Whether a token cannot begin an expression, so that it is an operator in `WITH Op <- +`. */
+const isInfixOnly = ({ kind, text }: Token) =>
+  kind === 'symbol' && INFIX.has(text) && !['-', '/\\', '\\/'].includes(text);
+
 class Parser extends ExpressionParser {
   singleExpression(): Expr {
     const expr = this.expression();
@@ -164,13 +168,19 @@ class Parser extends ExpressionParser {
     return end !== undefined && isWord(end, '==');
   }
 
-  /** `x`, `F(_, _)` or `_ + _`. */
+  /** `x`, `F(_, _)`, `_ + _`, `-. _` or `_ ^+`. */
   #declaration(): Param {
     if (this.accept('_')) {
       const token = this.raw();
       this.next++;
+      if (!POSTFIX.has(token.text)) this.expect('_');
+      return { name: token.text, at: token, arity: POSTFIX.has(token.text) ? 1 : 2 };
+    }
+    if (this.is('-.')) {
+      const at = this.raw();
+      this.next++;
       this.expect('_');
-      return { name: token.text, at: token, arity: 2 };
+      return { name: '-.', at, arity: 1 };
     }
     const name = this.name();
     if (!this.accept('(')) return { ...name, arity: 0 };
@@ -237,7 +247,7 @@ class Parser extends ExpressionParser {
           if (token.kind === 'symbol') this.next++;
           else this.name();
           this.expect('<-');
-          return { name: token.text, at: token, value: this.argument() };
+          return { name: token.text, at: token, value: this.argument(isInfixOnly(this.raw())) };
         }),
       );
     return { kind: 'instance', name, params, module, substitutions, local, at };

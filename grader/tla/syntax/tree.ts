@@ -43,6 +43,7 @@ export type Expr = {
   readonly label?: string;
 } & (
   | { readonly kind: 'number'; readonly value: number }
+  | { readonly kind: 'decimal'; readonly text: string }
   | { readonly kind: 'string'; readonly value: string }
   /** Any operator by its name or symbol, user-defined or not. */
   | {

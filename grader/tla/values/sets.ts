@@ -17,6 +17,7 @@ import {
   SetValue,
   sequenceDomain,
   setOf,
+  tuple,
   type Value,
 } from './value.ts';
 
@@ -100,6 +101,10 @@ export class PowerSet extends LazySet {
     return 2 ** sizeOf(this.base);
   }
 
+  override get isFinite() {
+    return finitenessOf(this.base);
+  }
+
   override get counted(): boolean {
     return !(this.base instanceof LazySet) || this.base.counted;
   }
@@ -156,6 +161,10 @@ export class ProductSet extends LazySet {
       size *= sizeOf(set);
     }
     return size;
+  }
+
+  override get isFinite() {
+    return finitenessOfAll(this.sets);
   }
 
   override get counted(): boolean {
@@ -220,6 +229,10 @@ export class FunctionSet extends LazySet {
     return from === 0 ? 1 : to <= 1 ? to : to ** from;
   }
 
+  override get isFinite() {
+    return finitenessOfAll([this.from, this.to]);
+  }
+
   override get counted(): boolean {
     return [this.from, this.to].every((set) => !(set instanceof LazySet) || set.counted);
   }
@@ -261,6 +274,10 @@ class UnionSet extends LazySet {
     return sizeOf(this.#sets[0]) + sizeOf(this.#sets[1]);
   }
 
+  override get isFinite() {
+    return finitenessOfAll(this.#sets);
+  }
+
   override get counted(): boolean {
     return false;
   }
@@ -292,6 +309,10 @@ export class FilteredSet extends LazySet {
 
   get size(): number {
     return sizeOf(this.#base);
+  }
+
+  override get isFinite() {
+    return finitenessOf(this.#base) || undefined;
   }
 
   override get counted(): boolean {
@@ -368,11 +389,11 @@ export class SequenceSet extends LazySet {
   }
 
   get size(): number {
-    return Number.POSITIVE_INFINITY;
+    return sizeOf(this.#base) === 0 ? 1 : Number.POSITIVE_INFINITY;
   }
 
   protected generate(): Iterable<Value> {
-    return fail(`${this} is infinite`);
+    return sizeOf(this.#base) === 0 ? [tuple([])] : fail(`${this} is infinite`);
   }
 
   override toString(): string {
@@ -494,6 +515,22 @@ export function cardinality(set: Value): number {
   return asEnumerated(operand).items.length;
 }
 
+/** Undefined if that is not known. */
+function finitenessOf(set: AnySet): boolean | undefined {
+  return set instanceof SetValue || set.size < Number.POSITIVE_INFINITY || set.isFinite;
+}
+
+/** Whether a set that is built from all elements of these sets is finite. */
+function finitenessOfAll(sets: readonly AnySet[]): boolean | undefined {
+  const all = sets.map(finitenessOf);
+  return all.includes(undefined) ? undefined : !all.includes(false);
+}
+
+/** @throws {TlaError} if that is not known */
 export function isFiniteSet(set: Value): boolean {
-  return sizeOf(asSet(set)) < Number.POSITIVE_INFINITY;
+  const operand = asSet(set);
+  return (
+    finitenessOf(operand) ??
+    fail(`whether ${format(operand)} is finite cannot be found out: it is cut from an infinite set`)
+  );
 }

@@ -98,6 +98,10 @@ export abstract class LazySet {
   get counted(): boolean {
     return true;
   }
+  /** Asked only if `size` is Infinity, which a huge finite set also reports. Undefined if unknown. */
+  get isFinite(): boolean | undefined {
+    return false;
+  }
   abstract toString(): string;
   /** Yields all elements in the order of `compare`. */
   protected abstract generate(): Iterable<Value>;

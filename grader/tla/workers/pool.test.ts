@@ -97,6 +97,8 @@ function expectSame(start: typeof eagerHelper, model: ModelSources, options: Che
 it.each([
   ['SYMMETRY Names', 'holds'],
   ['VIEW Seen ACTION_CONSTRAINT Rising', 'holds'],
+  ['VIEW Seen SYMMETRY Names', 'holds'],
+  ['VIEW Seen CONSTRAINT Rare PROPERTY Fills', 'holds'],
   ['CONSTRAINT Shallow', 'holds'],
   ['NEXT Twice', 'holds'],
   ['PROPERTY Fills SYMMETRY Names', 'holds'],
@@ -116,10 +118,6 @@ it.each([
   ['INVARIANT Counts', 'the steps use TLCGet'],
   ['INVARIANT Sets', 'the steps use TLCSet'],
   ['INVARIANT Draws', 'the steps use random values'],
-  [
-    'VIEW Seen CONSTRAINT Rare PROPERTY Fills',
-    'the model has a VIEW, a CONSTRAINT and a temporal property',
-  ],
 ])('says why %s needs one worker', (configText, reason) => {
   const printed: string[] = [];
   const { notes } = expectSame(slowHelper, modelWith(configText), {

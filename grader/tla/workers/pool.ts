@@ -52,19 +52,13 @@ export class ExpansionPool implements ExpansionSource {
   /** @param search its evaluator must use shared values */
   constructor(search: Search, { workers, texts, start }: ExpansionPoolOptions) {
     const { evaluator, stateSpace } = search;
-    const { model, isTemporal, sharedValues: values } = evaluator;
+    const { isTemporal, sharedValues: values } = evaluator;
     const { seed, environment } = evaluator.stats.options;
     this.#search = search;
     this.#workers = workers;
     this.#queue = new WorkQueue(workers);
     this.#speculator = new Speculator(search.expander, stateSpace);
     this.#replayer = new LogReplayer(search);
-    // A step that violates the constraint is an edge only if its view has been seen by then, which
-    // a speculation cannot know.
-    if (isTemporal && model.view !== undefined && model.constraints.length > 0) {
-      this.#abortReason = 'the model has a VIEW, a CONSTRAINT and a temporal property';
-      return;
-    }
     const shared = { queue: this.#queue.cells, values, stateSpace: stateSpace.memory };
     const setup = { ...shared, texts, isTemporal, workers, seed, environment: { ...environment } };
     try {

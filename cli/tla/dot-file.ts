@@ -1,0 +1,37 @@
+/** Writes the file of `--dump-dot` in pieces, because a graph can be longer than any string. */
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { dotLinesOf, type StateGraphData } from '../../grader/tla/index.ts';
+import { UsageError } from '../terminal/errors.ts';
+
+const PIECE_LINES = 1000;
+
+/**
+ * Call this before the search, so that a wrong path does not cost its time.
+ * @throws {UsageError} if the file cannot be written
+ */
+export function dotWriterFor(path: string): (graph: StateGraphData) => void {
+  const withFile = (flags: 'a' | 'w', write: (handle: number) => void) => {
+    try {
+      const handle = openSync(path, flags);
+      try {
+        write(handle);
+      } finally {
+        closeSync(handle);
+      }
+    } catch (error) {
+      if (!(error instanceof Error && 'code' in error)) throw error;
+      throw new UsageError({
+        what: `${JSON.stringify(path)} cannot be written (${error.code})`,
+        todo: 'give --dump-dot a file in a folder of yours, on a disk with room',
+      });
+    }
+  };
+  withFile('a', () => {});
+  return (graph) =>
+    withFile('w', (handle) => {
+      const lines: string[] = [];
+      const flush = () => writeFileSync(handle, lines.splice(0).join(''));
+      for (const line of dotLinesOf(graph)) if (lines.push(`${line}\n`) === PIECE_LINES) flush();
+      flush();
+    });
+}

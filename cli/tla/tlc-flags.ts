@@ -1,0 +1,60 @@
+/** Accepts the flags of TLC, so that the command line of a project works as it is. */
+import { availableParallelism } from 'node:os';
+import { WORKERS_MAX } from '../../grader/tla/workers/limits.ts';
+import { UsageError } from '../terminal/errors.ts';
+
+/** TLC simulates until it is stopped; `--timeout` can end these sooner. */
+const RUNS_DEFAULT = 100_000;
+
+const RENAMED = new Map([
+  ['-config', '--config'],
+  ['-deadlock', '--no-deadlock'],
+  ['-depth', '--depth'],
+  ['-seed', '--seed'],
+  ['-workers', '--workers'],
+]);
+
+/** Flags for TLC's own files and output, and for what is always done here. */
+const WITHOUT_EFFECT = new Set('-cleanup -difftrace -modelcheck -noGenerateSpecTE'.split(' '));
+
+/**
+ * Rewrites TLC's flags as options of `lab tla`, and leaves all other arguments as they are.
+ * @throws {UsageError} for a form of `-dump` or `-simulate` that is not supported
+ */
+export function fromTlcFlags(argv: readonly string[]): string[] {
+  const rest = argv.flatMap((word) => (word === '--workers=auto' ? word.split('=') : word));
+  const words: string[] = [];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const next = rest[0] ?? '';
+    if (word === '-simulate')
+      words.push('--simulate', runsOf(next.includes('=') ? rest.shift() : undefined));
+    else if (word === '-coverage') {
+      // TLC takes the minutes between two reports.
+      if (/^\d+$/.test(next)) rest.shift();
+      words.push('--coverage');
+    } else if (word === '-dump') {
+      if (rest.shift()?.split(',')[0] !== 'dot')
+        throw new UsageError({
+          what: `-dump got ${JSON.stringify(next)}, and only the format dot can be written`,
+          todo: 'write -dump dot states.dot',
+        });
+      const file = rest.shift() ?? '';
+      words.push(
+        '--dump-dot',
+        ...(file === '' ? [] : [file.endsWith('.dot') ? file : `${file}.dot`]),
+      );
+    } else if (word === 'auto' && words.at(-1) === '--workers')
+      words.push(`${Math.min(availableParallelism(), WORKERS_MAX)}`);
+    else if (!WITHOUT_EFFECT.has(word)) words.push(RENAMED.get(word) ?? word);
+  }
+  return words;
+}
+
+function runsOf(settings: string | undefined): string {
+  if (settings === undefined) return `${RUNS_DEFAULT}`;
+  if (/^num=[^,]*$/.test(settings)) return settings.slice('num='.length);
+  throw new UsageError({
+    what: `-simulate got ${JSON.stringify(settings)}, and only num= is supported`,
+    todo: 'write -simulate num=1000',
+  });
+}

@@ -1,0 +1,56 @@
+/** Builds the counterexample for a component that has an accepted cycle. */
+import type { Subgraph, Visit } from './product.ts';
+
+/** Whether a step from `node` is one that the cycle needs. */
+export type Obligation = (node: number, ...step: Parameters<Visit>) => boolean;
+
+export interface Lasso {
+  /** States of the model, without stuttering steps. */
+  readonly path: readonly number[];
+  /** The position in `path` that follows its last state. */
+  readonly loopsTo: number;
+}
+
+/** @param prefix the nodes from an initial one to the first of the cycle */
+export function lassoOf(
+  component: Subgraph,
+  prefix: readonly number[],
+  obligations: readonly Obligation[],
+): Lasso {
+  const entry = prefix.at(-1) as number;
+  const cycle: number[] = [];
+  const open = new Set(obligations);
+  /** Extends the cycle by a shortest path that ends with a wanted step. */
+  const extendTo = (isWanted: Obligation) => {
+    const from = cycle.at(-1) ?? entry;
+    const before = new Map([[from, from]]);
+    for (const node of before.keys()) {
+      const hasArrived = component.someStep(node, (to, edge, postponed) => {
+        if (!isWanted(node, to, edge, postponed)) {
+          if (!before.has(to)) before.set(to, node);
+          return false;
+        }
+        for (const isMet of open) if (isMet(node, to, edge, postponed)) open.delete(isMet);
+        const path = [to];
+        for (let step = node; step !== from; step = before.get(step) as number) path.push(step);
+        for (const step of path.reverse()) cycle.push(step);
+        return true;
+      });
+      if (hasArrived) return;
+    }
+  };
+  for (const obligation of open) extendTo(obligation);
+  if (cycle.at(-1) !== entry) extendTo((_, to) => to === entry);
+
+  const path: number[] = [];
+  const append = (node: number) => {
+    const state = component.product.state(node);
+    if (path.at(-1) !== state) path.push(state);
+  };
+  prefix.forEach(append);
+  const loopsTo = path.length - 1;
+  cycle.forEach(append);
+  // A cycle that moves ends with its first state again.
+  if (path.length - 1 > loopsTo) path.pop();
+  return { path, loopsTo };
+}

@@ -1,0 +1,61 @@
+/** Algorithms whose translation means something else, and their harmless neighbours. */
+import { expect, it } from 'vitest';
+import { check } from '../check.ts';
+import { inlineModel } from '../testing/models.ts';
+import { translate } from './translate.ts';
+
+const sourcesOf = (algorithm: string) =>
+  inlineModel(
+    `EXTENDS Naturals, Sequences\n(* --algorithm A {\n${algorithm} } *)`,
+    'SPECIFICATION Spec',
+  );
+const warningsOf = (algorithm: string) =>
+  translate(sourcesOf(algorithm).specification).warnings.map(({ text }) => text);
+
+const DROP = 'variables q = {1, 2}, k = 1; macro drop(n) { with (k \\in q) { q := q \\ {k + n} } }';
+const WORK = 'variables n = 0; macro go() { call work() } procedure work() { w: n := 1; return }';
+const OUTER =
+  'procedure inner() { i: return } procedure outer(d) { o: if (d = 1) { call outer(0); r: return } else { call inner(); return } } { a: call outer(1) }';
+
+it.each([
+  [
+    `${DROP} macro leave(k) { drop(0) } { a: leave(1) }`,
+    'leave(k)',
+    'leave(j)',
+    'the k in macro drop is replaced',
+  ],
+  [
+    `${DROP} { a: drop(k) }`,
+    'drop(k)',
+    'drop(0)',
+    'the k in this argument becomes the k that macro drop binds',
+  ],
+  [
+    `${WORK} fair process (p = 1) { a: go() }`,
+    'a: go()',
+    'a: call work()',
+    'its steps are not fair',
+  ],
+  [OUTER, 'inner(); return', 'inner(); l: return', 'does not restore the parameters'],
+  [
+    'variables n = 0 fair process (p = 1) { a: skip }',
+    '0 fair',
+    '0; fair',
+    'put a ; before "fair"',
+  ],
+])('warns of %s', (algorithm, wrong, right, warning) => {
+  expect(warningsOf(algorithm)).toEqual([expect.stringContaining(warning)]);
+  expect(warningsOf(algorithm.replace(wrong, right))).toEqual([]);
+});
+
+it('a check repeats the warning', () => {
+  const sources = sourcesOf(`${WORK} fair process (p = 1) { a: go() }`);
+  const specification = { name: 'M.tla', text: translate(sources.specification).text };
+  expect(check({ ...sources, specification }).notes).toEqual([
+    expect.stringMatching(/^M.tla:4:\d+: work is called only through a macro/),
+  ]);
+});
+
+it('a define block may be empty', () => {
+  expect(warningsOf('variables n = 0; define { } { a: n := 1 }')).toEqual([]);
+});

@@ -1,0 +1,141 @@
+/**
+ * Finds the places where the translation does not mean what the algorithm says. These are faults of
+ * the official translator, whose output this one has to reproduce.
+ */
+import type { TlaLocation } from '../source.ts';
+import type { Snippet } from './snippet.ts';
+import {
+  type Algorithm,
+  blocksOf,
+  type Macro,
+  mapSnippets,
+  processesOf,
+  type Routine,
+  type Statement,
+} from './tree.ts';
+
+export interface TranslationWarning {
+  readonly at: TlaLocation;
+  readonly text: string;
+}
+
+/**
+ * @param parsed the algorithm as it is written
+ * @param expanded the same without macro calls, and with the `calls` that get fairness
+ */
+export function warningsOf(parsed: Algorithm, expanded: Algorithm): TranslationWarning[] {
+  const { fairAfterValue } = parsed;
+  const text =
+    'put a ; before "fair": the TLA+ tools read it as a part of the value in front of it';
+  return [
+    ...(fairAfterValue === undefined ? [] : [{ at: fairAfterValue, text }]),
+    ...capturedNames(parsed),
+    ...lostFairness(expanded),
+    ...lostParameters(expanded),
+  ].sort((a, b) => a.at.line - b.at.line);
+}
+
+function flatten(statements: readonly Statement[]): Statement[] {
+  return statements.flatMap((statement) => [
+    statement,
+    ...blocksOf(statement).flatMap((block) => flatten(block.statements)),
+  ]);
+}
+
+/** The names in an expression, without those of fields. */
+function namesIn(snippet: Snippet): string[] {
+  const words = snippet.flat();
+  return words.flatMap(({ kind, text }, i) =>
+    kind === 'name' && words[i - 1]?.text !== '.' && words[i + 1]?.text !== '|->' ? text : [],
+  );
+}
+
+/** The names that `\A`, `\E` and CHOOSE bind first in an expression. */
+function boundIn(snippet: Snippet): string[] {
+  const words = snippet.flat().map(({ text }) => text);
+  return words.filter((_, i) => ['\\A', '\\E', 'CHOOSE'].includes(words[i - 1] ?? ''));
+}
+
+function snippetsOf(statement: Statement): Snippet[] {
+  const snippets: Snippet[] = [];
+  mapSnippets(statement, (snippet) => {
+    snippets.push(snippet);
+    return snippet;
+  });
+  return snippets;
+}
+
+/** Macros are expanded as text, so equal names of different things become one. */
+function capturedNames({ macros, procedures, threads }: Algorithm): TranslationWarning[] {
+  const known = new Map<string, { readonly own: Set<string>; readonly bound: Set<string> }>();
+  const warnings: TranslationWarning[] = [];
+  const visit = ({ params, body }: Pick<Macro, 'params' | 'body'>) => {
+    const [own, bound] = [new Set<string>(), new Set<string>()];
+    for (const statement of flatten(body)) {
+      const snippets = snippetsOf(statement);
+      const callee = statement.kind === 'macro' ? known.get(statement.name) : undefined;
+      const assigned = statement.kind === 'assign' ? statement.assignments : [];
+      const used = [...snippets.flatMap(namesIn), ...assigned.map(({ name }) => name)];
+      const binds = [
+        ...snippets.flatMap(boundIn),
+        ...(statement.kind === 'with' ? [statement.name] : []),
+      ];
+      for (const name of [...used, ...(callee?.own ?? [])])
+        if (!params.includes(name)) own.add(name);
+      for (const name of [...binds, ...(callee?.bound ?? [])]) bound.add(name);
+      if (statement.kind !== 'macro' || callee === undefined) continue;
+      const { at, name: macro } = statement;
+      const replaced = params.find((name) => callee.own.has(name));
+      const captured = used.find((name) => callee.bound.has(name) && !binds.includes(name));
+      if (replaced !== undefined)
+        warnings.push({
+          at,
+          text: `the ${replaced} in macro ${macro} is replaced by the argument for this macro's ${replaced}: rename one of them`,
+        });
+      else if (captured !== undefined)
+        warnings.push({
+          at,
+          text: `the ${captured} in this argument becomes the ${captured} that macro ${macro} binds: rename one of them`,
+        });
+    }
+    return { own, bound };
+  };
+  for (const macro of macros) known.set(macro.name, visit(macro));
+  for (const { body } of [...procedures, ...threads]) visit({ params: [], body: body.statements });
+  return warnings;
+}
+
+/** The calls that a routine makes, directly or through other procedures. */
+function callsFrom(routine: Routine, { procedures }: Algorithm) {
+  const callsIn = ({ body }: Routine) =>
+    flatten(body.statements).filter((statement) => statement.kind === 'call');
+  const calls = new Set(callsIn(routine));
+  for (const { name } of calls)
+    for (const procedure of procedures)
+      if (procedure.name === name) for (const call of callsIn(procedure)) calls.add(call);
+  return [...calls];
+}
+
+function lostFairness(algorithm: Algorithm): TranslationWarning[] {
+  return processesOf(algorithm).flatMap((process) => {
+    if (process.fairness === 'unfair') return [];
+    const lost = callsFrom(process, algorithm).find(({ name }) => !process.calls.includes(name));
+    if (lost === undefined) return [];
+    const text = `${lost.name} is called only through a macro, so its steps are not fair, though ${process.name} is: call it outside the macro`;
+    return [{ at: lost.macro ?? lost.at, text }];
+  });
+}
+
+/** A tail call replaces the caller's frame, in which the parameters of an outer call are saved. */
+function lostParameters(algorithm: Algorithm): TranslationWarning[] {
+  return algorithm.procedures.flatMap((procedure) => {
+    const { name, params, body } = procedure;
+    const isRecursive = callsFrom(procedure, algorithm).some((call) => call.name === name);
+    if (params.length === 0 || !isRecursive) return [];
+    return flatten(body.statements).flatMap((call) => {
+      if (call.kind !== 'call' || call.after !== 'return' || call.name === name) return [];
+      const text = `a call right before "return" does not restore the parameters of an outer call of ${name}: put a label before "return"`;
+      return [{ at: call.at, text }];
+    });
+  });
+}

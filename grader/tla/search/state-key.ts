@@ -1,0 +1,67 @@
+/** What identifies a state when the configuration has a VIEW, a SYMMETRY or both. */
+import { Env } from '../compile/code.ts';
+import { targetOf } from '../compile/variables.ts';
+import type { Core } from '../semantic/core.ts';
+import { asEnumerated, type Value } from '../values/value.ts';
+import type { Evaluator } from './evaluator.ts';
+import { Symmetry } from './symmetry.ts';
+
+/** A view that only selects variables: the index of one, or a tuple of such selections. */
+type Selection = number | readonly Selection[];
+
+/**
+ * Returns a function that writes the key of `evaluator.next`. With both a view and a symmetry, the
+ * key is the canonical form of the view.
+ * @param evaluateView evaluates the view in that state
+ */
+export function keyWriterOf(
+  evaluator: Evaluator,
+  evaluateView: () => Value,
+): (key: Int32Array) => void {
+  const { model, interner, next, isTemporal } = evaluator;
+  const symmetry =
+    model.symmetry === undefined || isTemporal
+      ? undefined
+      : new Symmetry(
+          asEnumerated(evaluator.constant(model.symmetry)).items,
+          interner,
+          model.symmetry.at,
+        );
+  if (model.view === undefined) return (key) => symmetry?.least(next, key);
+  const selection = selectionOf(model.view);
+  if (selection === undefined)
+    return (key) => {
+      key[0] = interner.id(evaluateView());
+      symmetry?.least(key, key);
+    };
+  // The usual view needs no values: its id follows from the ids of the variables.
+  const variables = variablesOf(selection);
+  const row = new Int32Array(variables.length);
+  let taken = 0;
+  const idWriterOf = (part: Selection): (() => number) => {
+    if (typeof part === 'number') {
+      const at = taken++;
+      return () => row[at] as number;
+    }
+    return interner.tupleOf(part.map(idWriterOf));
+  };
+  const idOfView = idWriterOf(selection);
+  return (key) => {
+    for (let i = 0; i < row.length; i++) row[i] = next[variables[i] as number] as number;
+    symmetry?.least(row, row);
+    key[0] = idOfView();
+  };
+}
+
+function selectionOf(node: Core): Selection | undefined {
+  const variable = targetOf(node, Env.EMPTY);
+  if (typeof variable === 'number') return variable;
+  if (node.kind === 'call' && node.args.length === 0) return selectionOf(node.definition.body);
+  if (node.kind !== 'tuple') return undefined;
+  const parts = node.items.map(selectionOf).filter((part) => part !== undefined);
+  return parts.length === node.items.length ? parts : undefined;
+}
+
+function variablesOf(selection: Selection): number[] {
+  return typeof selection === 'number' ? [selection] : selection.flatMap(variablesOf);
+}

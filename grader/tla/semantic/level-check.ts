@@ -1,0 +1,100 @@
+/** Refuses what SANY refuses as not level-correct, such as `x''` and `[]<>(x' # x)`. */
+import { TlaError } from '../errors.ts';
+import { type Core, partsOf } from './core.ts';
+import { dependenciesOf, type Level, levelOf, primesParameter } from './levels.ts';
+
+const LEVELS: readonly Level[] = ['constant', 'state', 'action', 'temporal'];
+
+const NOUNS: Readonly<Record<Level, string>> = {
+  constant: 'a constant',
+  state: 'an expression with variables',
+  action: 'an expression with primes',
+  temporal: 'a temporal formula',
+};
+
+/**
+ * @param user what the expression is an operand of, as the subject of a sentence
+ * @throws {TlaError} if the level of the expression is above `highest`
+ */
+export function requireLevel(node: Core, highest: Level, user: string): void {
+  const { level, current, next } = dependenciesOf(node);
+  // TLCGet and the variables of an instance make a level without reading a variable.
+  if (level === 'state' && current.size + next.size === 0) return;
+  if (LEVELS.indexOf(level) > LEVELS.indexOf(highest))
+    throw new TlaError('meaning', `${user} cannot take ${NOUNS[level]}`, node.at);
+}
+
+/** @throws {TlaError} for the first mistake, outside the definitions that the expression calls */
+export function checkLevels(node: Core): void {
+  if (node.kind === 'let') for (const { body } of node.definitions) checkLevels(body);
+  for (const { part } of partsOf(node)) checkLevels(part);
+  checkOperands(node);
+}
+
+function checkOperands(node: Core): void {
+  const operands = partsOf(node).map(({ part }) => part);
+  const requireAll = (highest: Level, user: string) => {
+    for (const operand of operands) requireLevel(operand, highest, user);
+  };
+  switch (node.kind) {
+    case 'prime':
+    case 'unchanged':
+      requireAll('state', node.kind === 'prime' ? 'a prime' : 'UNCHANGED');
+      break;
+    case 'enabled':
+    case 'compose':
+      requireAll('action', node.kind === 'enabled' ? 'ENABLED' : '\\cdot');
+      break;
+    case 'box':
+    case 'angle':
+    case 'fair':
+      requireLevel(node.action, 'action', 'the place of an action');
+      requireLevel(node.subscript, 'state', 'a subscript');
+      break;
+    case 'always':
+    case 'eventually':
+      checkModality(node.kind, node.body, node);
+      break;
+    case 'leadsTo':
+    case 'and':
+    case 'or':
+    case 'implies':
+    case 'equivalent':
+    case 'quantifier':
+    case 'if':
+    case 'case': {
+      const action = operands.find((operand) => levelOf(operand) === 'action');
+      if (action === undefined || levelOf(node) !== 'temporal') break;
+      throw new TlaError(
+        'meaning',
+        'an action can stand in a temporal formula only as [][A]_v, <><<A>>_v, WF_v(A) or SF_v(A)',
+        action.at,
+      );
+    }
+    case 'call': {
+      const { definition } = node;
+      definition.params.forEach((param, i) => {
+        if (param.arity === 0 && primesParameter(definition, param))
+          requireLevel(
+            operands[i] as Core,
+            'state',
+            `${definition.name} primes ${param.name}, so it`,
+          );
+      });
+      break;
+    }
+    case 'not':
+    case 'let':
+    case 'invoke':
+    case 'operator':
+      break;
+    default:
+      requireAll('action', 'an operator on values');
+  }
+}
+
+function checkModality(kind: 'always' | 'eventually', body: Core, { at }: Core): void {
+  if (levelOf(body) !== 'action' || body.kind === (kind === 'always' ? 'box' : 'angle')) return;
+  const form = kind === 'always' ? '[] as [][A]_vars' : '<> as <><<A>>_vars';
+  throw new TlaError('meaning', `an action A can only follow ${form}`, at);
+}

@@ -1,0 +1,302 @@
+/**
+ * The level of an expression, and the variables that it reads in each state. This is the one
+ * analysis behind every cache, every assignment and the splitting of temporal formulas.
+ *
+ * A prime and its variable may meet only through a parameter, as in `Changed(v) == v' # v`. So the
+ * summary of a definition records in which states each parameter is evaluated, and a call applies
+ * that to its arguments.
+ */
+import { type Core, type Definition, type Local, partsOf } from './core.ts';
+
+export type Level = 'constant' | 'state' | 'action' | 'temporal';
+
+export interface Dependencies {
+  readonly level: Level;
+  /** The variables that are read in the current state. */
+  readonly current: ReadonlySet<number>;
+  /** The variables that are read in the next state. */
+  readonly next: ReadonlySet<number>;
+  /** The free local variables. */
+  readonly locals: ReadonlySet<Local>;
+  readonly impure: boolean;
+  /** Whether a part has another current state than the whole: `(ENABLED A)'` or `A \cdot B`. */
+  readonly shiftsState: boolean;
+}
+
+/** The arguments that are passed by name to the operators around an expression. */
+export interface NamedArguments {
+  argumentOf(local: Local): { readonly node: Core; readonly env: NamedArguments } | undefined;
+}
+
+/** An operator that can be applied: a definition or a LAMBDA. */
+export type Callee = Pick<Definition, 'params' | 'body'>;
+
+/** A bit set of the contexts in which something is evaluated. */
+type Use = number;
+
+const CURRENT = 1;
+const NEXT = 2;
+/** In the current or the next state, under an ENABLED that binds its primes. */
+const ENABLED_CURRENT = 4;
+const ENABLED_NEXT = 8;
+/** In the state that an ENABLED quantifies over. */
+const QUANTIFIED = 16;
+
+const IN_CURRENT = CURRENT | ENABLED_CURRENT;
+const IN_NEXT = NEXT | ENABLED_NEXT;
+
+/** Stands for the state as a whole. It gives a level to what names no variable, such as `1'`. */
+const STATE = -1;
+
+interface Summary {
+  /** By the index of a variable, or by a free local. An ignored argument has the use 0. */
+  readonly uses: ReadonlyMap<number | Local, Use>;
+  /** How the LAMBDAs in it use their own parameters. */
+  readonly lambdaUse: Use;
+  readonly temporal: boolean;
+  readonly impure: boolean;
+}
+
+const EMPTY: Summary = { uses: new Map(), lambdaUse: 0, temporal: false, impure: false };
+
+const summaries = new WeakMap<Core, Summary>();
+const bodySummaries = new WeakMap<Definition, Summary>();
+const described = new WeakMap<Summary, Dependencies>();
+
+export function dependenciesOf(node: Core, env?: NamedArguments): Dependencies {
+  return describe(summaryIn(node, env));
+}
+
+/** The dependencies of a definition's body, without its parameters. */
+export function dependenciesOfBody({ params, body }: Callee, env?: NamedArguments): Dependencies {
+  return describe(withArguments(without(summaryOf(body), params), env));
+}
+
+export function levelOf(node: Core, env?: NamedArguments): Level {
+  return dependenciesOf(node, env).level;
+}
+
+/** Whether an expression depends on nothing, so that it can be evaluated once. */
+export function isClosed({ level, locals, impure }: Dependencies): boolean {
+  return level === 'constant' && locals.size === 0 && !impure;
+}
+
+/** Whether an operator is certain to prime this parameter. */
+export function primesParameter({ body }: Callee, param: Local): boolean {
+  const { uses, lambdaUse } = summaryOf(body);
+  return (lambdaUse & ~CURRENT) === 0 && ((uses.get(param) ?? 0) & NEXT) !== 0;
+}
+
+/**
+ * For each argument of a call, whether its value would not do, because the callee evaluates it in
+ * another state.
+ * @param calleeEnv binds what the callee captures
+ */
+export function argumentsByName(
+  { params, body }: Callee,
+  args: readonly Core[],
+  env: NamedArguments,
+  calleeEnv = env,
+): boolean[] {
+  const { uses } = summaryOf(body);
+  const operators = args.filter(({ kind }) => kind === 'operator');
+  const captured = withArguments(without(summaryOf(body), params), calleeEnv);
+  const { lambdaUse } = join([captured, ...operators.map((node) => summaryIn(node, env))]);
+  return params.map((param, i) => {
+    if (param.arity > 0 && (lambdaUse & ~CURRENT) !== 0) return true;
+    const use = (uses.get(param) ?? 0) | lambdaUse;
+    if ((use & ~CURRENT) === 0) return false;
+    const level = levelOf(args[i] as Core, env);
+    return (use & ~IN_CURRENT) === 0 ? level === 'action' : level !== 'constant';
+  });
+}
+
+function describe(summary: Summary): Dependencies {
+  let dependencies = described.get(summary);
+  if (dependencies !== undefined) return dependencies;
+  const [current, next, locals] = [new Set<number>(), new Set<number>(), new Set<Local>()];
+  let stateUse = 0;
+  for (const [key, use] of summary.uses) {
+    if (typeof key !== 'number') {
+      locals.add(key);
+      continue;
+    }
+    stateUse |= use;
+    if (key !== STATE && use & IN_CURRENT) current.add(key);
+    if (key !== STATE && use & IN_NEXT) next.add(key);
+  }
+  const { temporal, impure } = summary;
+  const untimed = stateUse & IN_NEXT ? 'action' : stateUse === 0 ? 'constant' : 'state';
+  const shiftsState = (stateUse & ENABLED_NEXT) !== 0;
+  const level = temporal ? 'temporal' : untimed;
+  dependencies = { level, current, next, locals, impure, shiftsState };
+  described.set(summary, dependencies);
+  return dependencies;
+}
+
+// --- the algebra of summaries
+
+const reading = (key: number | Local, use: Use): Summary => ({
+  ...EMPTY,
+  uses: new Map([[key, use]]),
+});
+
+function join(all: readonly Summary[]): Summary {
+  const filled = all.filter((summary) => summary !== EMPTY);
+  if (filled.length <= 1) return filled[0] ?? EMPTY;
+  const uses = new Map<number | Local, Use>();
+  let lambdaUse = 0;
+  for (const summary of filled) {
+    lambdaUse |= summary.lambdaUse;
+    for (const [key, use] of summary.uses) uses.set(key, (uses.get(key) ?? 0) | use);
+  }
+  const temporal = filled.some((summary) => summary.temporal);
+  return { uses, lambdaUse, temporal, impure: filled.some((summary) => summary.impure) };
+}
+
+function without(summary: Summary, locals: readonly Local[]): Summary {
+  if (!locals.some((local) => summary.uses.has(local))) return summary;
+  const uses = new Map(summary.uses);
+  for (const local of locals) uses.delete(local);
+  return { ...summary, uses };
+}
+
+/** The contexts of something that is used as `inner` by an expression that is used as `outer`. */
+function compose(outer: Use, inner: Use): Use {
+  let use = outer & CURRENT ? inner : 0;
+  if (outer & NEXT) {
+    if (inner & (CURRENT | NEXT)) use |= NEXT;
+    if (inner & (ENABLED_CURRENT | ENABLED_NEXT)) use |= ENABLED_NEXT;
+    use |= inner & QUANTIFIED;
+  }
+  const enabled = outer & (ENABLED_CURRENT | ENABLED_NEXT);
+  if (enabled && inner & IN_CURRENT) use |= enabled;
+  if ((enabled && inner & ~IN_CURRENT) || (outer & QUANTIFIED && inner)) use |= QUANTIFIED;
+  return use;
+}
+
+function usedAs(outer: Use, summary: Summary): Summary {
+  if (outer === CURRENT || summary === EMPTY) return summary;
+  const uses = new Map([...summary.uses].map(([key, use]) => [key, compose(outer, use)]));
+  return { ...(outer === 0 ? EMPTY : summary), uses };
+}
+
+/** The summary of `body` with arguments in place of some of its locals. */
+function applied(body: Summary, args: ReadonlyMap<Local, Summary>): Summary {
+  const parts = [without(body, [...args.keys()])];
+  let lambdaUse = 0;
+  for (const [param, arg] of args) {
+    parts.push(usedAs(body.uses.get(param) ?? 0, arg));
+    if (param.arity > 0) lambdaUse |= arg.lambdaUse & ~CURRENT;
+  }
+  const whole = join(parts);
+  // What the body hands to an operator is not tracked, so that may be anything that it mentions.
+  return lambdaUse === 0 ? whole : usedAs(CURRENT | lambdaUse, whole);
+}
+
+function withArguments(summary: Summary, env: NamedArguments | undefined): Summary {
+  if (env === undefined) return summary;
+  const args = new Map<Local, Summary>();
+  for (const key of summary.uses.keys()) {
+    if (typeof key === 'number') continue;
+    const arg = env.argumentOf(key);
+    if (arg !== undefined) args.set(key, summaryIn(arg.node, arg.env));
+  }
+  return args.size === 0 ? summary : applied(summary, args);
+}
+
+// --- summaries of expressions
+
+const summaryIn = (node: Core, env: NamedArguments | undefined) =>
+  withArguments(summaryOf(node), env);
+
+function summaryOf(node: Core): Summary {
+  let summary = summaries.get(node);
+  if (summary === undefined) {
+    summary = summarize(node, summaryOf, (callee) => bodySummaries.get(callee) ?? solve(callee));
+    summaries.set(node, summary);
+  }
+  return summary;
+}
+
+/** Summarizes a definition and all that it calls. Recursion makes this a least fixed point. */
+function solve(root: Definition): Summary {
+  const estimates = new Map<Definition, Summary>();
+  const ofBody = (callee: Definition): Summary => {
+    const known = bodySummaries.get(callee) ?? estimates.get(callee);
+    if (known !== undefined) return known;
+    estimates.set(callee, EMPTY);
+    const first = ofPart(callee.body);
+    estimates.set(callee, first);
+    return first;
+  };
+  const ofPart = (node: Core): Summary => summarize(node, ofPart, ofBody);
+  ofBody(root);
+  for (let hasGrown = true; hasGrown; ) {
+    hasGrown = false;
+    for (const [definition, before] of estimates) {
+      const after = join([before, ofPart(definition.body)]);
+      hasGrown ||= weightOf(after) > weightOf(before);
+      estimates.set(definition, after);
+    }
+  }
+  for (const [definition, summary] of estimates) bodySummaries.set(definition, summary);
+  return ofBody(root);
+}
+
+/** A number that grows whenever a summary does. */
+function weightOf({ uses, lambdaUse, temporal, impure }: Summary): number {
+  let weight = lambdaUse + Number(temporal) + Number(impure);
+  for (const use of uses.values()) weight += 1 + use;
+  return weight;
+}
+
+function summarize(
+  node: Core,
+  ofPart: (part: Core) => Summary,
+  ofBody: (callee: Definition) => Summary,
+): Summary {
+  const parts = partsOf(node).map(({ part, binds }) => without(ofPart(part), binds));
+  const onState = (use: Use, all = parts) => usedAs(use, join([...all, reading(STATE, CURRENT)]));
+  switch (node.kind) {
+    case 'variable':
+      return reading(node.index, CURRENT);
+    case 'local':
+    case 'invoke':
+      return join([reading(node.local, CURRENT), ...parts]);
+    case 'call': {
+      const { definition } = node;
+      const args = new Map(definition.params.map((param, i) => [param, parts[i] as Summary]));
+      const call = applied(ofBody(definition), args);
+      // A variable of an instance is one under ENABLED even if a constant is substituted for it.
+      return definition.variableOf === undefined ? call : onState(CURRENT, [call]);
+    }
+    case 'operator': {
+      const { uses, lambdaUse } = ofPart(node.body);
+      const own = node.params.reduce((use, param) => use | (uses.get(param) ?? 0), lambdaUse);
+      return { ...join(parts), lambdaUse: own };
+    }
+    case 'primitive': {
+      const { impure, readsLevel } = node.primitive;
+      return impure ? { ...(readsLevel ? onState(CURRENT) : join(parts)), impure } : join(parts);
+    }
+    case 'prime':
+      return onState(NEXT);
+    case 'unchanged':
+      return onState(CURRENT | NEXT);
+    case 'box':
+    case 'angle':
+      return join([ofPart(node.action), onState(CURRENT | NEXT, [ofPart(node.subscript)])]);
+    case 'enabled':
+      return onState(ENABLED_CURRENT);
+    case 'compose':
+      return { ...onState(IN_CURRENT | ENABLED_NEXT), impure: true };
+    case 'always':
+    case 'eventually':
+    case 'leadsTo':
+    case 'fair':
+      return { ...join(parts), temporal: true };
+    default:
+      return join(parts);
+  }
+}

@@ -1,0 +1,88 @@
+/** Turns the CONSTANTS of a configuration into replacements for names of the specification. */
+import { fail, TlaError } from '../errors.ts';
+import type { Config, ConfigValue, ConstantAssignment, Override } from '../syntax/config.ts';
+import { modelValue, string } from '../values/atoms.ts';
+import { format } from '../values/format.ts';
+import { setOf, tuple, type Value, ValueMap } from '../values/value.ts';
+import { dependenciesOfBody } from './levels.ts';
+import type { Replacement } from './modules.ts';
+import { paramsOf } from './resolve.ts';
+import type { Entity, Scope } from './scope.ts';
+
+/** @throws {TlaError} if an override names something that is missing, or does not fit */
+export function replacementsOf({ assignments, overrides }: Config, root: Scope): Replacement[] {
+  const replace = ({ name, module }: Omit<Replacement, 'entity'>, entity: Entity) => ({
+    name,
+    module,
+    entity: () => entity,
+  });
+  return [
+    ...assignments.map((assignment) => replace(assignment, assigned(assignment, assignments))),
+    ...overrides.map((override) => replace(override, overriding(override, root))),
+  ];
+}
+
+/** A note for each value that the specification has no use for. TLC ignores these, too. */
+export function unusedAssignmentNotes({ assignments }: Config, root: Scope): string[] {
+  return assignments.flatMap(({ name, module, value, at }) => {
+    // `r1 = r1` only says that r1 is a model value.
+    const isDeclaration = typeof value === 'object' && 'model' in value && value.model === name;
+    if (isDeclaration || module !== undefined || root.find(name) !== undefined) return [];
+    return [`${at.source.name}:${at.line} gives a value to ${name}, which the specification lacks`];
+  });
+}
+
+/**
+ * Call this after the replacements have been made, as it resolves definitions.
+ * @throws {TlaError} if a declared constant is replaced by something that has variables
+ */
+export function requireConstantOverrides({ overrides }: Config, root: Scope): void {
+  for (const { name, by, at } of overrides) {
+    const [old, entity] = [root.find(name), root.find(by)];
+    if (old?.kind !== 'constant' || old.arity > 0) continue;
+    const reads = entity?.kind === 'definition' ? dependenciesOfBody(entity.definition) : undefined;
+    if (entity?.kind === 'variable' || (reads && reads.current.size + reads.next.size > 0))
+      throw new TlaError(
+        'meaning',
+        `${by} depends on variables, so it cannot stand in for the constant ${name}`,
+        at,
+      );
+  }
+}
+
+function configuredValue(value: ConfigValue): Value {
+  if (typeof value !== 'object') return value;
+  if ('string' in value) return string(value.string);
+  if ('model' in value) return modelValue(value.model);
+  return setOf(value.set.map(configuredValue));
+}
+
+function assigned(
+  { name, value, args }: ConstantAssignment,
+  all: readonly ConstantAssignment[],
+): Entity {
+  if (args === undefined) return { kind: 'value', value: configuredValue(value) };
+  const table = new ValueMap<Value>();
+  for (const row of all)
+    if (row.name === name && row.args !== undefined)
+      table.set(tuple(row.args.map(configuredValue)), configuredValue(row.value));
+  const run = (...values: Value[]) =>
+    table.get(tuple(values)) ??
+    fail(`the configuration gives ${name}(${values.map(format).join(', ')}) no value`);
+  return { kind: 'primitive', primitive: { name, params: args.map(() => 0), result: 'any', run } };
+}
+
+function overriding({ name, module, by, at }: Override, root: Scope): Entity {
+  const [old, entity] = [module === undefined ? root.find(name) : undefined, root.find(by)];
+  if (module === undefined && old === undefined)
+    throw new TlaError('meaning', `the specification has no ${name}`, at);
+  if (entity === undefined)
+    throw new TlaError('meaning', `the specification has no ${by} to put in place of ${name}`, at);
+  if (old !== undefined && paramsOf(old).length !== paramsOf(entity).length)
+    throw new TlaError(
+      'meaning',
+      `${by} cannot stand in for ${name}: it has ${paramsOf(entity).length} parameters, not ${paramsOf(old).length}`,
+      at,
+    );
+  return entity;
+}

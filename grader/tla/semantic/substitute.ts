@@ -1,0 +1,134 @@
+/** Capture-avoiding substitution in the core language. */
+import type { Binder, Core, Definition, Local, Pattern } from './core.ts';
+import { type Callee, dependenciesOfBody } from './levels.ts';
+
+/** The body of an operator with the arguments in place of its parameters. */
+export function instantiate({ params, body }: Callee, args: readonly Core[]): Core {
+  if (params.length === 0) return body;
+  return new Substitution(new Map(params.map((param, i) => [param, args[i] as Core]))).copy(body);
+}
+
+class Substitution {
+  readonly #args: ReadonlyMap<Local, Core>;
+  /** Each bound variable gets a new identity, as an argument may hold a copy of the same binder. */
+  readonly #renamed = new Map<Local, Local>();
+  readonly #definitions = new Map<Definition, Definition>();
+
+  constructor(args: ReadonlyMap<Local, Core>) {
+    this.#args = args;
+  }
+
+  readonly copy = (node: Core): Core => {
+    const { copy } = this;
+    switch (node.kind) {
+      case 'literal':
+      case 'variable':
+      case 'failure':
+        return node;
+      case 'local':
+        return this.#args.get(node.local) ?? { ...node, local: this.#current(node.local) };
+      case 'invoke': {
+        const [operator, args] = [this.#args.get(node.local), node.args.map(copy)];
+        if (operator?.kind === 'operator') return instantiate(operator, args);
+        return { ...node, local: this.#current(node.local), args };
+      }
+      case 'call':
+        return {
+          ...node,
+          definition: this.#definition(node.definition),
+          args: node.args.map(copy),
+        };
+      case 'let':
+        return {
+          ...node,
+          definitions: node.definitions.map(this.#definition),
+          body: copy(node.body),
+        };
+      case 'operator':
+        return { ...node, params: node.params.map(this.#bind), body: copy(node.body) };
+      case 'primitive':
+        return { ...node, args: node.args.map(copy) };
+      case 'and':
+      case 'or':
+      case 'set':
+      case 'tuple':
+      case 'times':
+        return { ...node, items: node.items.map(copy) };
+      case 'implies':
+      case 'equivalent':
+      case 'leadsTo':
+      case 'compose':
+        return { ...node, left: copy(node.left), right: copy(node.right) };
+      case 'if': {
+        const { test, whenTrue, whenFalse } = node;
+        return { ...node, test: copy(test), whenTrue: copy(whenTrue), whenFalse: copy(whenFalse) };
+      }
+      case 'case': {
+        const arms = node.arms.map(({ test, value }) => ({ test: copy(test), value: copy(value) }));
+        return { ...node, arms, other: node.other && copy(node.other) };
+      }
+      case 'quantifier':
+      case 'map':
+        return { ...node, binders: node.binders.map(this.#binder), body: copy(node.body) };
+      case 'choose':
+      case 'filter':
+        return { ...node, binder: this.#binder(node.binder), body: copy(node.body) };
+      case 'function': {
+        const self = node.self && this.#bind(node.self);
+        return { ...node, self, binder: this.#binder(node.binder), body: copy(node.body) };
+      }
+      case 'record':
+      case 'records':
+        return { ...node, values: node.values.map(copy) };
+      case 'apply':
+        return { ...node, of: copy(node.of), argument: copy(node.argument) };
+      case 'except': {
+        const [of, path, old] = [copy(node.of), node.path.map(copy), this.#bind(node.old)];
+        return { ...node, of, path, old, value: copy(node.value) };
+      }
+      case 'box':
+      case 'angle':
+      case 'fair':
+        return { ...node, action: copy(node.action), subscript: copy(node.subscript) };
+      case 'not':
+      case 'prime':
+      case 'enabled':
+      case 'unchanged':
+      case 'always':
+      case 'eventually':
+        return { ...node, body: copy(node.body) };
+    }
+  };
+
+  #current(local: Local): Local {
+    return this.#renamed.get(local) ?? local;
+  }
+
+  readonly #bind = (local: Local): Local => {
+    if (!this.#renamed.has(local)) this.#renamed.set(local, { ...local });
+    return this.#current(local);
+  };
+
+  readonly #pattern = (pattern: Pattern): Pattern =>
+    'name' in pattern ? this.#bind(pattern) : pattern.map(this.#pattern);
+
+  readonly #binder = ({ pattern, set }: Binder): Binder => ({
+    set: this.copy(set),
+    pattern: this.#pattern(pattern),
+  });
+
+  /** A LET definition is copied if it captures something that changes. */
+  readonly #definition = (definition: Definition): Definition => {
+    const known = this.#definitions.get(definition);
+    if (known !== undefined) return known;
+    const captured = [...dependenciesOfBody(definition).locals];
+    if (!captured.some((local) => this.#args.has(local) || this.#renamed.has(local)))
+      return definition;
+    const { name, at, params, variableOf, body } = definition;
+    const copied = { name, at, variableOf, params: params.map(this.#bind), body };
+    // The copy is registered before its body is made, which may call it.
+    this.#definitions.set(definition, copied);
+    copied.body = this.copy(body);
+    return copied;
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * Unfolds temporal formulas, so that their meaning does not depend on how they were named. In the
+ * result, no definition, parameter or LET stands above a temporal operator.
+ */
+import { TlaError } from '../errors.ts';
+import type { Core, CoreOf } from './core.ts';
+import { checkLevels } from './level-check.ts';
+import { dependenciesOf, levelOf } from './levels.ts';
+import { instantiate } from './substitute.ts';
+
+/** More calls within each other than this are taken for a recursion. */
+const CALLS_MAX = 100;
+
+/**
+ * The conjuncts of a formula. A universal quantifier is distributed over those in its body.
+ * @throws {TlaError} if a temporal part cannot be checked
+ */
+export function conjunctsOf(formula: Core): Core[] {
+  const unfolded = unfold(formula, 0);
+  // A parameter can bring an action to a place where the definition alone was correct.
+  checkLevels(unfolded);
+  return split(unfolded);
+}
+
+function split(node: Core): Core[] {
+  if (node.kind === 'and') return node.items.flatMap(split);
+  if (node.kind !== 'quantifier' || !node.all || levelOf(node) !== 'temporal') return [node];
+  return split(node.body).map((body) => ({ ...node, body }));
+}
+
+/** For `[]F` under any number of `\A`, F under the same quantifiers; otherwise undefined. */
+export function operandOfAlways(node: Core): Core | undefined {
+  if (node.kind === 'always') return node.body;
+  if (node.kind !== 'quantifier' || !node.all) return undefined;
+  const body = operandOfAlways(node.body);
+  return body && { ...node, body, at: body.at };
+}
+
+function unfold(node: Core, calls: number): Core {
+  if (levelOf(node) !== 'temporal') return node;
+  const inner = (part: Core) => unfold(part, calls);
+  switch (node.kind) {
+    case 'call':
+      if (calls === CALLS_MAX)
+        throw refusal(`${node.definition.name} is a recursive temporal formula`, node);
+      return unfold(instantiate(node.definition, node.args), calls + 1);
+    case 'let':
+      return inner(node.body);
+    case 'and':
+    case 'or':
+      return { ...node, items: node.items.map(inner) };
+    case 'not':
+    case 'always':
+    case 'eventually':
+      return { ...node, body: inner(node.body) };
+    case 'implies':
+    case 'equivalent':
+    case 'leadsTo':
+      return { ...node, left: inner(node.left), right: inner(node.right) };
+    case 'if': {
+      const { test, whenTrue, whenFalse } = node;
+      return { ...node, test: inner(test), whenTrue: inner(whenTrue), whenFalse: inner(whenFalse) };
+    }
+    case 'case':
+      return inner(asConditionals(node));
+    case 'quantifier':
+      for (const { set } of node.binders) {
+        const { current, next } = dependenciesOf(set);
+        if (current.size + next.size > 0)
+          throw refusal('a temporal formula is quantified over a set that is not constant', set);
+      }
+      return { ...node, body: inner(node.body) };
+    case 'fair':
+      return node;
+    default:
+      throw refusal('a temporal formula is used as a value', node);
+  }
+}
+
+function asConditionals({ arms, other, at }: CoreOf<'case'>): Core {
+  return arms.reduceRight<Core>(
+    (whenFalse, { test, value }) => ({ kind: 'if', test, whenTrue: value, whenFalse, at }),
+    other ?? { kind: 'failure', message: 'no arm of this CASE is true, and it has no OTHER', at },
+  );
+}
+
+const refusal = (what: string, { at }: Core) =>
+  new TlaError('meaning', `${what}, which cannot be checked`, at);

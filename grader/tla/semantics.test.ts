@@ -1,0 +1,258 @@
+/**
+ * Small specifications on which a checker easily goes wrong. Where TLC can check one, the expected
+ * verdict and counts are those of TLC.
+ */
+import { describe, expect, it } from 'vitest';
+import { check } from './check.ts';
+import { formatResult, resultJson } from './report.ts';
+import { dotLinesOf } from './search/graph-data.ts';
+import { answerFor } from './testing/differential.ts';
+import { inlineModel } from './testing/models.ts';
+
+const HEAD = 'EXTENDS Integers, Sequences, TLC\nVARIABLE x\n';
+const CYCLE = "Next == x' = (x + 1) % 3\nSpec == x = 0 /\\ [][Next]_x /\\ WF_x(Next)\n";
+const model = (body: string, config: string) =>
+  inlineModel(HEAD + body, `SPECIFICATION Spec ${config}`);
+const answer = (body: string, config = '') => answerFor(model(body, config));
+const raw = String.raw;
+
+describe('levels are known through names, parameters and LET', () => {
+  it.each([
+    [raw`Up(f) == \A i \in {0} : f' + i >= f  Grows == Up(x)  P == [][Grows]_x`, 'unsafe'],
+    [raw`With(F(_), v) == F(v)  P == [][With(LAMBDA v : v' >= v, x)]_x`, 'unsafe'],
+    [
+      raw`With(F(_), v) == F(v)  On(G(_)) == With(G, x)  P == [][On(LAMBDA v : v' = v)]_x`,
+      'unsafe',
+    ],
+    ["Can(A) == ENABLED A  P == [](~Can(x' = 7))", 'unsafe'],
+    ['P == LET start == x = 0 IN <>[]start', 'not live 3'],
+    ['Either(F, G) == F \\/ G  P == Either([]<>(x = 1), <>(x = 9))', 'holds 3'],
+    [
+      raw`All(F(_)) == \A i \in 0..1 : F(i)  P == All(LAMBDA a : All(LAMBDA b : <>(x = 2 * a + b)))`,
+      'not live 3',
+    ],
+    ['P == CASE x = 1 -> <>(x = 9) [] OTHER -> <>(x = 2)', 'holds 3'],
+    ["P == [][LET z == x = 0 IN z \\/ ~z => ((ENABLED z)' <=> x' = 0)]_x", 'holds 3'],
+  ])('%s', (claim, expected) => expect(answer(CYCLE + claim, 'PROPERTY P')).toBe(expected));
+
+  it.each([
+    raw`\A i \in {3} : [](x # i)`,
+    raw`LET Stays(n) == [][x' < n]_x IN \A i \in {3} : x = 0 /\ Stays(i)`,
+  ])('the safety in %s is checked on the step out of a constraint', (claim) => {
+    const body = `Spec == x = 0 /\\ [][x' = x + 1]_x\nSmall == x < 3\nP == ${claim}`;
+    expect(answer(body, 'PROPERTY P CONSTRAINT Small')).toBe('unsafe');
+  });
+});
+
+it.each([
+  ["Set(v, e) == v' = e  Next == Set(x, 1 - x)", 2],
+  ["New == x'  Next == New = (x + 1) % 3", 3],
+  ["Next == LET old == x IN old' \\in 0..3", 4],
+  [raw`Next == \A a \in {1}, <<b, c>> \in {<<1, 1>>} : x' = (x + a + b + c) % 5`, 5],
+  [raw`Do(A(_)) == A(x)  Next == Do(LAMBDA v : v' = 1)`, 2],
+  [raw`Pair(v) == <<v, 0>>  Next == x' = 1 \/ UNCHANGED Pair(x)`, 2],
+  [
+    raw`Add(i) == LET RECURSIVE F(_) F(n) == IF n = 0 THEN i ELSE F(n - 1) IN x' = F(x)  Next == \E i \in 1..2 : Add(i)`,
+    3,
+  ],
+])('%s gives x its value', (next, states) => {
+  expect(answer(`${next}\nSpec == x = 0 /\\ [][Next]_x`)).toBe(`holds ${states}`);
+});
+
+it('\\subseteq gives a variable its value', () => {
+  const result = check(model(raw`Spec == x \subseteq {1} /\ [][x' \subseteq {1, 2}]_x`, ''));
+  expect(result).toMatchObject({ distinct: 4, generated: 18 });
+});
+
+it.each([
+  "Of(n) == x = 0 /\\ [][x' = (x + 1) % n]_x  Spec == Of(3)",
+  "Spec == LET N == x' = (x + 1) % 3 IN x = 0 /\\ [][N]_x",
+  raw`I(k) == INSTANCE C WITH K <- k  Spec == I(3)!Spec
+====
+---- MODULE C ---- EXTENDS Integers CONSTANT K VARIABLE x Spec == x = 0 /\ [][x' = (x + 1) % K]_x`,
+])('splits %s', (body) => expect(answer(body)).toBe('holds 3'));
+
+it.each([
+  ['a <- x, b <- x', 'I!Apart'],
+  ['a <- 0, b <- x + 1', 'I!Apart'],
+  ['a <- x, b <- x', '~ENABLED I!Differ'],
+])('ENABLED binds the variables of its own module: %s, %s', (substitutions, invariant) => {
+  const body = raw`${CYCLE}I == INSTANCE Two WITH ${substitutions}  Inv == ${invariant}
+====
+---- MODULE Two ---- VARIABLES a, b  Differ == a' = 0 /\ b' = 1  Apart == ENABLED Differ`;
+  expect(answer(body, 'INVARIANT Inv')).toBe('holds 3');
+});
+
+describe('a VIEW', () => {
+  const BODY = raw`VARIABLE h
+Up == x = 0 /\ x' = 1 /\ h' = h + 1
+Down == x = 1 /\ x' = 0 /\ h' = h + 1
+Spec == x = 0 /\ h = 0 /\ [][Up \/ Down]_<<x, h>> /\ WF_<<x, h>>(Up) /\ SF_<<x, h>>(Down)
+V == x
+Never == <>(x = 2)
+Falls == []<><<Down>>_<<x, h>>
+Early == h < 2`;
+
+  it('leaves actions to be judged on the step that was taken', () => {
+    expect(answer(BODY, 'VIEW V PROPERTY Never')).toBe('not live 2');
+    expect(answer(BODY, 'VIEW V PROPERTY Falls')).toBe('holds 2');
+  });
+
+  it('does not hide a state outside the constraints from the invariants', () => {
+    expect(answer(BODY, 'VIEW V CONSTRAINT Early INVARIANT Early')).toBe('unsafe');
+  });
+
+  it.each(['x', '<<x, <<x>>>>', '[up |-> x]'])('%s is reduced by a SYMMETRY', (view) => {
+    const body = raw`CONSTANT P VARIABLE h
+Spec == x = {} /\ h = 0 /\ [][\E p \in P : x' = x \cup {p} /\ h' = h + 1]_<<x, h>>
+V == ${view}  Names == Permutations(P)`;
+    const result = check(model(body, 'CONSTANT P = {a, b, c, d, e} VIEW V SYMMETRY Names'));
+    expect(result).toMatchObject({ distinct: 6, generated: 31 });
+  });
+});
+
+it.each([
+  [raw`(\A i \in 0..11 : WF_x(Go(i))) => []<>(x = 3)`, 'holds 12'],
+  [raw`(\A i \in 0..11 : SF_x(Go(i))) => <>[](x = 3)`, 'not live 12'],
+  [raw`(\A i \in 0..10 : []<><<Go(i)>>_x) => (x = 1 ~> x = 0)`, 'holds 12'],
+  [raw`(\A i \in 0..10 : WF_x(Go(i))) => (x = 1 ~> x = 0)`, 'not live 12'],
+])('many premises of fairness: %s', (claim, expected) => {
+  const body = raw`Go(i) == x = i /\ x' = (x + 1) % 12  Spec == x = 0 /\ [][\E i \in 0..11 : Go(i)]_x`;
+  expect(answer(`${body}\nP == ${claim}`, 'PROPERTY P')).toBe(expected);
+});
+
+describe('TLCGet and TLCSet', () => {
+  const BODY = raw`Spec == x = TLCGet("level") /\ [][x' = TLCGet("level")]_x
+Right == TLCGet("level") = x + 1
+Steps == [][TLCGet("level")' = x + 2]_x
+Shallow == TLCGet("level") < 5
+Stop == x < 3 \/ TLCSet("exit", TRUE)`;
+
+  it('the level is that of the state in which it is asked for', () => {
+    expect(answer(BODY, 'INVARIANT Right PROPERTY Steps CONSTRAINT Shallow')).toBe('holds 4');
+  });
+
+  it('"exit" ends the search without a verdict', () => {
+    expect(check(model(BODY, 'INVARIANT Stop')).outcome).toEqual({
+      kind: 'undecided',
+      limit: 'exit',
+    });
+  });
+});
+
+it('refuses what SANY or TLC refuses, with the place', () => {
+  const refusals = [
+    ["A == x'' = 1"],
+    ["P(v) == v'  A == P(x') = 1"],
+    ["A == []<>(x' # x)"],
+    ["A == [](x' # x)"],
+    ["Box(B) == []B  A == Box(x' # x)", 'PROPERTY A'],
+    ["A == x' = 1 /\\ []<>(x = 1)"],
+    ['A == LET unused == ENABLED [](x = 1) IN 1'],
+    ['A == {[](x = 1)}'],
+    ["A == x' = 1", 'PROPERTY A'],
+    ["A == x' = 1", 'CONSTRAINT A'],
+    [raw`A == \A i \in 0..x : <>(x = i)`, 'PROPERTY A'],
+    ['ASSUME x = 0'],
+    ['CONSTANT K  A == x', 'CONSTANT K <- A'],
+    ['VARIABLE x'],
+    ['Len(s) == 0'],
+    [raw`A == \E i \in {1} : \E i \in {2} : TRUE`],
+    [raw`A == \E Next \in {1} : TRUE`],
+    ['RECURSIVE F(_)'],
+    ['INSTANCE Naturals WITH y <- 1'],
+    [`A == ${'('.repeat(600)}1${')'.repeat(600)}`],
+    ['', 'CHECK_DEADLOCK false'],
+  ].map(([body, config]) => answer(CYCLE + body, config).split('\n')[0]);
+  const withoutNaturals = inlineModel('EXTENDS Sequences\nASSUME 1 + 1 = 2', '');
+  expect(
+    [...refusals, answerFor(withoutNaturals).split('\n')[0]].join('\n'),
+  ).toMatchInlineSnapshot(`
+    "M.tla:6:6: a prime cannot take an expression with primes
+    M.tla:6:20: P primes v, so it cannot take an expression with primes
+    M.tla:6:8: an action A can only follow <> as <><<A>>_vars
+    M.tla:6:6: an action A can only follow [] as [][A]_vars
+    M.tla:6:11: an action A can only follow [] as [][A]_vars
+    M.tla:6:9: an action can stand in a temporal formula only as [][A]_v, <><<A>>_v, WF_v(A) or SF_v(A)
+    M.tla:6:28: ENABLED cannot take a temporal formula
+    M.tla:6:7: an operator on values cannot take a temporal formula
+    M.cfg:1:29: A has an action where a temporal formula belongs: write [][A]_vars
+    M.cfg:1:31: CONSTRAINT cannot take an expression with primes
+    M.tla:6:16: a temporal formula is quantified over a set that is not constant, which cannot be checked
+    M.tla:6:10: ASSUME cannot take an expression with variables
+    M.cfg:1:29: A depends on variables, so it cannot stand in for the constant K
+    M.tla:6:10: x is a variable already: choose another name
+    M.tla:6:1: Len is a standard operator already: choose another name
+    M.tla:6:24: i is bound already: bind another name
+    M.tla:6:9: Next is defined in line 4 already: bind another name
+    M.tla:6:11: no definition of F with as many parameters follows this RECURSIVE
+    M.tla:6:24: Naturals declares no constant or variable y
+    M.tla:6:506: this is nested more than 500 deep: give its parts names
+    M.cfg:1:35: expected TRUE or FALSE, found “false”
+    M.tla:3:10: there is no + here: it is defined by Naturals; add Naturals to EXTENDS"
+  `);
+});
+
+describe('a configuration', () => {
+  it('can give an operator a table or another symbol, and names what it has no use for', () => {
+    const body =
+      'EXTENDS Naturals\nCONSTANTS Cost(_, _), _ ++ _\nASSUME Cost(1, "a") ++ Cost(2, "a") = 12';
+    const config = 'CONSTANTS Cost(1, "a") = 5 (* (* nested *) *) Cost(2, "a") = 7 ++ <- + Old=-3';
+    expect(check(inlineModel(body, config))).toMatchObject({
+      outcome: { kind: 'holds' },
+      notes: ['M.cfg:1 gives a value to Old, which the specification lacks'],
+    });
+  });
+
+  it('can stand in the specification', () => {
+    const { specification, read } = inlineModel(
+      `${HEAD}${CYCLE}====\n---- CONFIG M ----\nSPECIFICATION Spec`,
+    );
+    expect(answerFor({ specification, config: specification, read })).toBe('holds 3');
+  });
+
+  it('can show a trace through an ALIAS', () => {
+    const body = `${CYCLE}Low == x < 2\nShown == [double |-> 2 * x, next |-> x']\nBroken == [a |-> 1 \\div x]`;
+    const result = check(model(body, 'INVARIANT Low ALIAS Shown'));
+    expect(formatResult(result).slice(5, -2).join('\n')).toMatchInlineSnapshot(`
+      "   1  begins
+              double  0
+              next    1
+         2  Next   M.tla:4:1
+              double  0 → 2
+              next    1 → 2
+         3  Next   M.tla:4:1
+              double  2 → 4"
+    `);
+    expect(resultJson(result)).toHaveProperty(
+      'trace.1',
+      expect.objectContaining({ state: { x: '1' }, alias: { double: '2', next: '2' } }),
+    );
+    expect(check(model(body, 'INVARIANT Low ALIAS Broken')).notes).toEqual([
+      'ALIAS Broken is not used: M.tla:8:20: 1 \\div 0 has no value',
+    ]);
+  });
+});
+
+it('says when there is no initial state', () => {
+  expect(check(model("Spec == x \\in {} /\\ [][x' = x]_x", '')).notes).toEqual([
+    'there is no state at all, as the initial predicate is never true: every property holds vacuously',
+  ]);
+});
+
+it('writes the state graph for Graphviz', () => {
+  const lines: string[] = [];
+  const body = raw`Next == x' \in {"a", "b"}  Spec == x = "a" /\ [][Next]_x`;
+  check(model(body, ''), { onGraph: (graph) => lines.push(...dotLinesOf(graph)) });
+  expect(lines.join('\n')).toMatchInlineSnapshot(`
+    "digraph States {
+    node [shape=box,style=rounded];
+    0 [label="/\\\\ x = \\"a\\"",style=filled];
+    0 -> 0 [label="Next"];
+    0 -> 1 [label="Next"];
+    1 [label="/\\\\ x = \\"b\\""];
+    1 -> 0 [label="Next"];
+    1 -> 1 [label="Next"];
+    }"
+  `);
+});

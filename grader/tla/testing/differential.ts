@@ -1,0 +1,43 @@
+/** Compares the checker with the naive one on a generated specification. */
+import { type CheckSummary, check } from '../check.ts';
+import { explainError, TlaError } from '../errors.ts';
+import type { ModelSources } from '../model.ts';
+import type { SearchOptions } from '../search/stats.ts';
+import { checkNaively } from './naive-checker.ts';
+import { randomModel } from './random-model.ts';
+import { rewritten } from './rewrite.ts';
+
+/** What all correct checkers agree on, in the form of the naive checker's answers. */
+export function answerOf({ outcome, distinct }: CheckSummary): string {
+  if (outcome.kind !== 'found') return `${outcome.kind} ${distinct}`;
+  const { finding } = outcome;
+  if (finding.kind === 'error') return explainError(finding.error).join('\n');
+  return finding.kind === 'temporal' ? `not live ${distinct}` : 'unsafe';
+}
+
+export function answerFor(sources: ModelSources, options?: SearchOptions): string {
+  try {
+    return answerOf(check(sources, options));
+  } catch (error) {
+    if (error instanceof TlaError) return explainError(error).join('\n');
+    throw error;
+  }
+}
+
+export interface Comparison {
+  readonly expected: string;
+  /** The model and both answers, if they differ. */
+  readonly difference: string | undefined;
+}
+
+/** Two seeds of three have their model rewritten, and one of five has all caches off. */
+export function compareWithNaive(seed: number): Comparison {
+  const { sources: plain, naive } = randomModel(seed);
+  const sources = seed % 3 === 0 ? plain : rewritten(plain, seed);
+  const expected = checkNaively(naive);
+  const actual = answerFor(sources, { caches: seed % 5 !== 0 });
+  if (actual === expected) return { expected, difference: undefined };
+  const { specification, config } = sources;
+  const lines = [`seed ${seed}: ${actual}, but it is ${expected}`, specification.text, config.text];
+  return { expected, difference: lines.join('\n') };
+}

@@ -1,0 +1,196 @@
+/**
+ * A naive model checker for differential tests. It shares nothing with the real one: formulas are
+ * JavaScript functions, successors are found by trying every state, and temporal formulas are
+ * decided by guessing the truth of each subformula (Lichtenstein and Pnueli).
+ */
+
+export type Temporal<State> =
+  | { readonly kind: 'state' | 'action'; readonly holds: (from: State, to: State) => boolean }
+  | { readonly kind: 'not' | 'always' | 'eventually'; readonly body: Temporal<State> }
+  | { readonly kind: 'and' | 'or'; readonly items: readonly Temporal<State>[] };
+
+export interface Fairness<State> {
+  readonly strong: boolean;
+  readonly isEnabled: (state: State) => boolean;
+  readonly isTaken: (from: State, to: State) => boolean;
+}
+
+export interface NaiveModel<State> {
+  /** All states, reachable or not. They are compared by identity. */
+  readonly states: readonly State[];
+  readonly isInitial: (state: State) => boolean;
+  readonly isStep: (from: State, to: State) => boolean;
+  readonly constraint: (state: State) => boolean;
+  readonly actionConstraint: (from: State, to: State) => boolean;
+  readonly view: (state: State) => unknown;
+  readonly fairness: readonly Fairness<State>[];
+  readonly property: Temporal<State>;
+  readonly checkDeadlock: boolean;
+}
+
+/** A search that finds a safety violation stops, so its count depends on the order. */
+type Answer = 'unsafe' | `${'holds' | 'not live'} ${number}`;
+
+export function checkNaively<State>(model: NaiveModel<State>): Answer {
+  const { states, constraint, actionConstraint } = model;
+  const initial = states.filter(model.isInitial);
+  const reached = new Set(initial.filter(constraint));
+  /** As in TLC, safety is also checked on the first step out of the constraints. */
+  const generated: [State, State][] = [];
+  for (const from of reached) {
+    const successors = states.filter((to) => model.isStep(from, to));
+    if (successors.length === 0 && model.checkDeadlock) return 'unsafe';
+    for (const to of successors) {
+      generated.push([from, to]);
+      if (constraint(to) && actionConstraint(from, to)) reached.add(to);
+    }
+  }
+  const seen = [...initial, ...generated.map(([, to]) => to)];
+  const liveness: Temporal<State>[] = [];
+  for (const part of conjunctsOf(model.property)) {
+    const always = part.kind === 'always' ? part.body : undefined;
+    const fails =
+      (formula: Temporal<State>) =>
+      (from: State, to = from) =>
+        !truthOf(formula, from, to, new Map());
+    if (modalitiesOf(part).length === 0) {
+      if (initial.some((state) => fails(part)(state))) return 'unsafe';
+    } else if (always === undefined || modalitiesOf(always).length > 0) liveness.push(part);
+    else if (always.kind === 'action') {
+      if (generated.some(([from, to]) => fails(always)(from, to))) return 'unsafe';
+    } else if (seen.some((state) => fails(always)(state))) return 'unsafe';
+  }
+  const steps = [
+    ...generated.filter(([from, to]) => constraint(to) && actionConstraint(from, to)),
+    ...[...reached].map((state): [State, State] => [state, state]),
+  ];
+  const isViolated = liveness.some((part) => hasCounterexample(model, [...reached], steps, part));
+  return `${isViolated ? 'not live' : 'holds'} ${new Set([...reached].map(model.view)).size}`;
+}
+
+function conjunctsOf<State>(formula: Temporal<State>): Temporal<State>[] {
+  return formula.kind === 'and' ? formula.items.flatMap(conjunctsOf) : [formula];
+}
+
+type Modality<State> = Extract<Temporal<State>, { body: unknown }>;
+
+/** The subformulas that begin with `[]` or `<>`, inner ones first. */
+export function modalitiesOf<State>(formula: Temporal<State>): Modality<State>[] {
+  if ('holds' in formula) return [];
+  if ('items' in formula) return formula.items.flatMap(modalitiesOf);
+  return [...modalitiesOf(formula.body), ...(formula.kind === 'not' ? [] : [formula])];
+}
+
+function truthOf<State>(
+  formula: Temporal<State>,
+  from: State,
+  to: State,
+  modalities: ReadonlyMap<Temporal<State>, boolean>,
+): boolean {
+  const of = (part: Temporal<State>) => truthOf(part, from, to, modalities);
+  if ('holds' in formula) return formula.holds(from, to);
+  if ('items' in formula)
+    return formula.kind === 'and' ? formula.items.every(of) : formula.items.some(of);
+  return formula.kind === 'not' ? !of(formula.body) : modalities.get(formula) === true;
+}
+
+/** A step between two nodes. A node is a state with a guess of which modalities hold there. */
+interface Edge<State> {
+  readonly from: State;
+  readonly to: State;
+  readonly source: number;
+  readonly target: number;
+  /** A bit for each modality whose guess needs no later step to be right. */
+  readonly settled: number;
+  readonly satisfiesProperty: boolean;
+}
+
+function hasCounterexample<State>(
+  model: NaiveModel<State>,
+  states: readonly State[],
+  steps: readonly (readonly [State, State])[],
+  property: Temporal<State>,
+): boolean {
+  const modalities = modalitiesOf(property);
+  const guesses = 2 ** modalities.length;
+  const edges: Edge<State>[] = [];
+  for (const [from, to] of steps)
+    for (let later = 0; later < guesses; later++) {
+      const values = new Map<Temporal<State>, boolean>();
+      let [now, settled] = [0, 0];
+      modalities.forEach((modality, i) => {
+        const [body, then] = [truthOf(modality.body, from, to, values), ((later >> i) & 1) === 1];
+        const value = modality.kind === 'always' ? body && then : body || then;
+        values.set(modality, value);
+        if (value) now |= 1 << i;
+        if (value === body) settled |= 1 << i;
+      });
+      const [source, target] = [
+        states.indexOf(from) * guesses + now,
+        states.indexOf(to) * guesses + later,
+      ];
+      edges.push({
+        from,
+        to,
+        source,
+        target,
+        settled,
+        satisfiesProperty: truthOf(property, from, to, values),
+      });
+    }
+  const first = edges.filter(
+    ({ from, satisfiesProperty }) => model.isInitial(from) && !satisfiesProperty,
+  );
+  const reached = reachable(
+    first.map(({ target }) => target),
+    neighboursIn(edges, 'source', 'target'),
+  );
+  const hasFairCycle = (allowed: readonly Edge<State>[]): boolean =>
+    componentsOf(allowed).some((cycle) => {
+      if (cycle.reduce((all, { settled }) => all | settled, 0) !== guesses - 1) return false;
+      const neglected = model.fairness.find(
+        ({ strong, isEnabled, isTaken }) =>
+          !cycle.some(({ from, to }) => isTaken(from, to)) &&
+          cycle[strong ? 'some' : 'every'](({ from }) => isEnabled(from)),
+      );
+      return (
+        neglected === undefined ||
+        hasFairCycle(cycle.filter(({ from }) => !neglected.isEnabled(from)))
+      );
+    });
+  return hasFairCycle(edges.filter(({ source }) => reached.has(source)));
+}
+
+type End = 'source' | 'target';
+
+function neighboursIn(edges: readonly Record<End, number>[], from: End, to: End): number[][] {
+  const neighbours: number[][] = [];
+  for (const edge of edges) neighbours[edge[from]] = [...(neighbours[edge[from]] ?? []), edge[to]];
+  return neighbours;
+}
+
+function reachable(starts: readonly number[], neighbours: readonly number[][]): Set<number> {
+  const reached = new Set(starts);
+  for (const node of reached) for (const next of neighbours[node] ?? []) reached.add(next);
+  return reached;
+}
+
+/** The edges of each strongly connected component that has any. */
+function componentsOf<Item extends Record<End, number>>(edges: readonly Item[]): Item[][] {
+  const [forward, backward] = [
+    neighboursIn(edges, 'source', 'target'),
+    neighboursIn(edges, 'target', 'source'),
+  ];
+  const roots = new Map<number, number>();
+  const components = new Map<number | undefined, Item[]>();
+  for (const { source } of edges) {
+    if (roots.has(source)) continue;
+    const before = reachable([source], backward);
+    for (const node of reachable([source], forward)) if (before.has(node)) roots.set(node, source);
+    components.set(source, []);
+  }
+  for (const edge of edges)
+    if (roots.get(edge.source) === roots.get(edge.target))
+      components.get(roots.get(edge.source))?.push(edge);
+  return [...components.values()].filter((component) => component.length > 0);
+}

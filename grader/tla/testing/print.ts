@@ -1,0 +1,150 @@
+/** Prints a syntax tree as TLA+ on one line, with parentheses around everything. */
+import { INFIX, POSTFIX, PREFIX } from '../syntax/operators.ts';
+import type { Bound, Expr, ExprOf, Name, Param, Unit } from '../syntax/tree.ts';
+
+/**
+ * Prints a subexpression.
+ * @param binds the names that it sees in addition; undefined if they are not all plain values
+ */
+type PrintPart = (part: Expr, binds: readonly string[] | undefined) => string;
+
+const namesOf = (names: readonly Name[]) => names.map(({ name }) => name);
+const boundBy = (bounds: readonly Bound[]) => bounds.flatMap(({ names }) => namesOf(names));
+
+export const declarationOf = ({ name, arity }: Param) =>
+  arity === 0 ? name : `${name}(${new Array(arity).fill('_')})`;
+
+export function printUnit(unit: Unit, print: PrintPart): string {
+  switch (unit.kind) {
+    case 'constant':
+    case 'recursive':
+      return `${unit.kind.toUpperCase()} ${declarationOf(unit)}`;
+    case 'variable':
+      return `VARIABLE ${unit.name}`;
+    case 'assumption':
+    case 'theorem': {
+      const word = unit.kind === 'theorem' ? 'THEOREM' : unit.axiom ? 'AXIOM' : 'ASSUME';
+      return `${word} ${unit.name === undefined ? '' : `${unit.name} ==`} ${print(unit.body, [])}`;
+    }
+    case 'instance': {
+      const { name, params, module, substitutions } = unit;
+      const fields = substitutions.map(
+        (field) => `${field.name} <- ${print(field.value, namesOf(params))}`,
+      );
+      const head = name === undefined ? '' : `${applied(name, params.map(declarationOf))} ==`;
+      return `${head} INSTANCE ${module} ${fields.length > 0 ? `WITH ${fields}` : ''}`;
+    }
+    case 'definition': {
+      const { name, params, body } = unit;
+      if (body.kind === 'function' && body.self !== undefined)
+        return `${name}[${printBounds(body.bounds, print)}] == ${print(body.body, undefined)}`;
+      const binds = params.every(({ arity }) => arity === 0) ? namesOf(params) : undefined;
+      return `${applied(name, params.map(declarationOf))} == ${print(body, binds)}`;
+    }
+    case 'module':
+      throw new Error('a submodule cannot be printed');
+  }
+}
+
+function applied(name: string, args: readonly string[]): string {
+  if (args.length === 0) return name;
+  if (name === '-.' || (PREFIX.has(name) && args.length === 1))
+    return `${name.replace('.', '')} ${args}`;
+  if (INFIX.has(name)) return args.join(` ${name} `);
+  return POSTFIX.has(name) ? `${args}${name}` : `${name}(${args.join(', ')})`;
+}
+
+function printBounds(bounds: readonly Bound[], print: PrintPart): string {
+  return bounds
+    .map(
+      ({ names, tuple, set }) =>
+        `${tuple ? `<<${namesOf(names)}>>` : namesOf(names)} \\in ${print(set, [])}`,
+    )
+    .join(', ');
+}
+
+function printOperation(
+  { path, name, args, selectors }: ExprOf<'operation'>,
+  part: (expr: Expr) => string,
+): string {
+  const prefix = path.map((step) => `${applied(step.name, step.args.map(part))}!`).join('');
+  const text = [prefix + applied(name, args.map(part)), ...selectors].join('!');
+  return args.length === 0 ? text : `(${text})`;
+}
+
+export function printExpression(expr: Expr, print: PrintPart): string {
+  const part = (inner: Expr) => print(inner, []);
+  switch (expr.kind) {
+    case 'number':
+      return `(${expr.value})`;
+    case 'decimal':
+      return expr.text;
+    case 'string':
+      return JSON.stringify(expr.value);
+    case 'operation':
+      return printOperation(expr, part);
+    case 'and':
+    case 'or':
+    case 'times':
+      return `(${expr.items.map(part).join({ and: ' /\\ ', or: ' \\/ ', times: ' \\X ' }[expr.kind])})`;
+    case 'set':
+      return `{${expr.items.map(part)}}`;
+    case 'tuple':
+      return `<< ${expr.items.map(part)} >>`;
+    case 'if':
+      return `(IF ${part(expr.test)} THEN ${part(expr.whenTrue)} ELSE ${part(expr.whenFalse)})`;
+    case 'case': {
+      const arms = expr.arms.map(({ test, value }) => `${part(test)} -> ${part(value)}`);
+      return `(CASE ${[...arms, ...(expr.other ? [`OTHER -> ${part(expr.other)}`] : [])].join(' [] ')})`;
+    }
+    case 'let': {
+      const inner = (body: Expr) => print(body, undefined);
+      return `(LET ${expr.units.map((unit) => printUnit(unit, inner)).join(' ')} IN ${inner(expr.body)})`;
+    }
+    case 'quantifier': {
+      const { symbol, bounds, free, body } = expr;
+      return `(${symbol} ${printBounds(bounds, print)}${namesOf(free)} : ${print(body, [...boundBy(bounds), ...namesOf(free)])})`;
+    }
+    case 'choose': {
+      const { names, tuple, set, body } = expr;
+      const bound =
+        set === undefined ? namesOf(names) : printBounds([{ names, tuple, set }], print);
+      return `(CHOOSE ${bound} : ${print(body, namesOf(names))})`;
+    }
+    case 'lambda':
+      return `LAMBDA ${namesOf(expr.params)} : ${print(expr.body, namesOf(expr.params))}`;
+    case 'filter':
+      return `{${printBounds([expr.bound], print)} : ${print(expr.body, boundBy([expr.bound]))}}`;
+    case 'map':
+      return `{${print(expr.body, boundBy(expr.bounds))} : ${printBounds(expr.bounds, print)}}`;
+    case 'record':
+    case 'records':
+      return `[${expr.fields.map(({ name, value }) => `${name} ${expr.kind === 'record' ? '|->' : ':'} ${part(value)}`)}]`;
+    case 'functions':
+      return `[${part(expr.from)} -> ${part(expr.to)}]`;
+    case 'function':
+      return `[${printBounds(expr.bounds, print)} |-> ${print(expr.body, boundBy(expr.bounds))}]`;
+    case 'apply':
+      return `${part(expr.of)}[${expr.args.map(part)}]`;
+    case 'field':
+      return `${part(expr.of)}.${expr.name}`;
+    case 'except':
+      return `[${part(expr.of)} EXCEPT ${expr.updates.map(({ path, value }) => `![${path.map(part).join('][')}] = ${print(value, undefined)}`)}]`;
+    case 'old':
+      return '(@)';
+    case 'prime':
+      return `(${part(expr.body)}')`;
+    case 'enabled':
+    case 'unchanged':
+      return `(${expr.kind.toUpperCase()} ${part(expr.body)})`;
+    case 'always':
+    case 'eventually':
+      return `(${expr.kind === 'always' ? '[]' : '<>'} ${part(expr.body)})`;
+    case 'box':
+      return `([${part(expr.action)}]_(${part(expr.subscript)}))`;
+    case 'angle':
+      return `(<< ${part(expr.action)} >>_(${part(expr.subscript)}))`;
+    case 'fair':
+      return `${expr.strong ? 'SF' : 'WF'}_(${part(expr.subscript)})(${part(expr.action)})`;
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * Rewrites a specification in random ways that keep its meaning: a subformula gets a name, becomes
+ * an argument, or is wrapped in a LET or a quantifier, and the whole module becomes an instance.
+ * A checker must give the same answer for the result.
+ */
+import type { ModelSources } from '../model.ts';
+import { seededRandom } from '../stdlib/tlc-context.ts';
+import { parseConfig } from '../syntax/config.ts';
+import { parseModules } from '../syntax/parse.ts';
+import type { Expr, Module, Unit } from '../syntax/tree.ts';
+import { declarationOf, printExpression, printUnit } from './print.ts';
+
+/** The share of the subformulas that are rewritten. */
+const RATE = 0.15;
+
+/** Nodes whose operands see no further names, so that each can become an argument. */
+const WITHOUT_BINDERS = new Set(
+  'operation and or if prime enabled unchanged always eventually box angle fair tuple apply'.split(
+    ' ',
+  ),
+);
+
+export function rewritten(sources: ModelSources, seed: number): ModelSources {
+  const random = seededRandom(seed);
+  const [module] = parseModules(sources.specification) as [Module];
+  const body = new Rewriter(random).units(module.units);
+  const extended = module.extends.map(({ name }) => name).join(', ');
+  const moduleText = (name: string, text: string) =>
+    `---- MODULE ${name} ----\n${extended && `EXTENDS ${extended}`}\n${text}\n====\n`;
+  const instance = random() < 0.3 ? instanceOf(module, sources, random) : undefined;
+  const text =
+    instance === undefined
+      ? moduleText(module.name, body)
+      : moduleText(module.name, instance) + moduleText('Inner', body);
+  return { ...sources, specification: { ...sources.specification, text } };
+}
+
+/** A module that takes all that the configuration names from an instance of `Inner`, if possible. */
+function instanceOf({ units }: Module, sources: ModelSources, random: () => number) {
+  const { assignments, overrides, ...config } = parseConfig(sources.config);
+  const variables = units.filter((unit) => unit.kind === 'variable');
+  const constants = units.filter((unit) => unit.kind === 'constant');
+  const isDeclared = ({ name }: { name: string }) => constants.some((unit) => unit.name === name);
+  if (variables.length === 0 || overrides.length > 0 || !assignments.every(isDeclared)) return;
+  const names = Object.values(config).flatMap((value) => (typeof value === 'object' ? value : []));
+  const substitutions = variables.map(
+    ({ name }) => `${name} <- ${random() < 0.5 ? name : `Itself(${name})`}`,
+  );
+  const [parameter, argument] = random() < 0.5 ? ['', ''] : ['(unused)', '(1)'];
+  return [
+    ...constants.map((unit) => `CONSTANT ${declarationOf(unit)}`),
+    `VARIABLES ${variables.map(({ name }) => name)}`,
+    'Itself(value) == value',
+    `Whole${parameter} == INSTANCE Inner WITH ${substitutions.join(', ')}`,
+    ...new Set(names.map(({ name }) => `${name} == Whole${argument}!${name}`)),
+  ].join('\n');
+}
+
+interface Position {
+  /** The bound names in scope; undefined if one of them cannot be passed as a value. */
+  readonly scope: readonly string[] | undefined;
+  readonly isFormula: boolean;
+}
+
+class Rewriter {
+  readonly #random: () => number;
+  readonly #lines = ['Applied(Operator(_), operand) == Operator(operand)'];
+  /** Patterns of the names whose definitions are temporal, and of those that hold a `[][A]_v`. */
+  readonly #temporal = ['"(always|eventually|fair|~>|Spec)"'];
+  readonly #boxed = ['"(box|Spec)"'];
+  #names = 0;
+
+  constructor(random: () => number) {
+    this.#random = random;
+  }
+
+  units(units: readonly Unit[]): string {
+    for (const unit of units) {
+      if (unit.kind === 'definition')
+        for (const patterns of [this.#temporal, this.#boxed])
+          if (mentions(unit.body, patterns)) patterns.push(`"${unit.name.replace(/\W/g, '\\$&')}"`);
+      const text = printUnit(unit, (body, binds) =>
+        this.#rewrite(body, { scope: binds, isFormula: false }),
+      );
+      this.#lines.push(text);
+    }
+    return this.#lines.join('\n');
+  }
+
+  #rewrite(expr: Expr, position: Position): string {
+    const { scope, isFormula } = position;
+    // Only [][A]_v and <><<A>>_v may follow these operators with an action, and not a name for it.
+    const isFixed = expr.kind === 'box' || expr.kind === 'angle' || expr.kind === 'lambda';
+    const isOperator =
+      expr.kind === 'operation' &&
+      expr.args.length === 0 &&
+      !isFormula &&
+      !/^[a-z]/.test(expr.name);
+    if (isFixed || isOperator || this.#random() >= RATE) return this.#print(expr, position);
+    const name = `r${++this.#names}`;
+    const choice = Math.floor(this.#random() * 6);
+    if (choice < 2 && WITHOUT_BINDERS.has(expr.kind)) {
+      let operand: string | undefined;
+      const body = this.#print(expr, { ...position, scope: undefined }, (part, text) => {
+        const isValue =
+          !['box', 'angle', 'lambda'].includes(part.kind) && !/^([A-Z]\w*|\W+)$/.test(text);
+        if (operand !== undefined || !isValue || this.#random() < 0.3) return text;
+        operand = text;
+        return `${name}p`;
+      });
+      if (operand === undefined) return body;
+      return choice === 0
+        ? `(LET ${name}(${name}p) == ${body} IN ${name}(${operand}))`
+        : `Applied(LAMBDA ${name}p : ${body}, ${operand})`;
+    }
+    const text = this.#print(expr, position);
+    if (choice < 4 && scope !== undefined) {
+      const call = scope.length === 0 ? name : `${name}(${scope})`;
+      this.#lines.push(`${call} == ${text}`);
+      return call;
+    }
+    const isTemporal = mentions(expr, this.#temporal);
+    if (choice === 4 && isFormula && !(isTemporal && mentions(expr, this.#boxed)))
+      return `(${isTemporal || this.#random() < 0.5 ? '\\A' : '\\E'} ${name} \\in {1} : ${text})`;
+    return `(LET ${name} == ${text} IN ${name})`;
+  }
+
+  #print(expr: Expr, { scope }: Position, replace = (_: Expr, text: string) => text): string {
+    const isFormula = expr.kind === 'and' || expr.kind === 'or' || expr.kind === 'always';
+    return printExpression(expr, (part, binds) =>
+      replace(
+        part,
+        this.#rewrite(part, { scope: scope && binds && [...scope, ...binds], isFormula }),
+      ),
+    );
+  }
+}
+
+function mentions(expr: Expr, patterns: readonly string[]): boolean {
+  const text = JSON.stringify(expr, (key, value) => (key === 'at' ? undefined : value));
+  return new RegExp(patterns.join('|')).test(text);
+}
