@@ -361,8 +361,19 @@ export class ActionCompiler implements EnabledCompiler {
   ): Fragment {
     const { definition, args } = node;
     this.#bindings.requireValueArguments(node, env);
-    const { current, next } = dependenciesOf(node, env);
-    const changed = context.isInit ? current : next;
+    const assignedBy = (part: Core) =>
+      dependenciesOf(part, env)[context.isInit ? 'current' : 'next'];
+    // An argument is evaluated once, so it must not depend on what the recursion assigns.
+    const early = args.find(
+      (arg) => arg.kind !== 'operator' && [...assignedBy(arg)].some((i) => status[i] !== '='),
+    );
+    if (early !== undefined)
+      throw new TlaError(
+        'meaning',
+        `${definition.name} is recursive, so this argument can only use variables that have their new value already`,
+        early.at,
+      );
+    const changed = assignedBy(node);
     const markMaybeAssigned = (before: AssignmentStatus) =>
       [...before].map((known, i) => (changed.has(i) ? '?' : known)).join('');
     const mode = modeOf(context);

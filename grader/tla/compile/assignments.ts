@@ -20,7 +20,7 @@ import {
 } from './continuations.ts';
 import type { Emitter } from './emitter.ts';
 import type { ExpressionCompiler } from './expressions.ts';
-import { primedTargetOf, type Target, targetOf } from './variables.ts';
+import { argumentNamedBy, primedTargetOf, type Target, targetOf } from './variables.ts';
 
 interface Setup {
   readonly emitter: Emitter;
@@ -132,7 +132,7 @@ export class AssignmentCompiler {
       const inner = this.#bindings.bindLet(node, env, mode, out);
       return ['{', out, this.compileUnchanged(node.body, inner, status, context, then), '}'];
     }
-    const argument = node.kind === 'local' ? env.argumentOf(node.local) : undefined;
+    const argument = argumentNamedBy(node, env);
     if (argument !== undefined)
       return this.compileUnchanged(argument.node, argument.env, status, context, then);
     const same = this.#expressions.compileUnchanged(node, env, mode, out);

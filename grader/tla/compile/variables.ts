@@ -12,22 +12,30 @@ export type Target = number | Definition;
 /** No chain of aliases is this long, unless it is a recursion. */
 const ALIASES_MAX = 64;
 
+interface Closure {
+  readonly node: Core;
+  readonly env: Env;
+}
+
+/** What a parameter stands for if it is passed by name; for an operator, with its arguments. */
+export function argumentNamedBy(node: Core, env: Env): Closure | undefined {
+  if (node.kind !== 'local' && node.kind !== 'invoke') return undefined;
+  const argument = env.argumentOf(node.local);
+  if (node.kind === 'local' || argument?.node.kind !== 'operator') return argument;
+  const { params, body } = argument.node;
+  return { node: body, env: argument.env.withNamed(params, node.args, env) };
+}
+
 /** Replaces names by what they stand for, but keeps the variables of `instance`. */
-function unalias(start: Core, startEnv: Env, instance?: Instance): { node: Core; env: Env } {
+function unalias(start: Core, startEnv: Env, instance?: Instance): Closure {
   let [node, env] = [start, startEnv];
   for (let i = 0; i < ALIASES_MAX; i++) {
-    const named = node.kind === 'local' || node.kind === 'invoke';
-    const argument = named && 'local' in node ? env.argumentOf(node.local) : undefined;
-    if (node.kind === 'let') node = node.body;
+    const argument = argumentNamedBy(node, env);
+    if (argument !== undefined) ({ node, env } = argument);
+    else if (node.kind === 'let') node = node.body;
     else if (node.kind === 'call' && !isVariableOf(node.definition, instance))
       [node, env] = [node.definition.body, env.withNamed(node.definition.params, node.args, env)];
-    else if (argument === undefined) break;
-    else if (node.kind === 'invoke' && argument.node.kind === 'operator')
-      [node, env] = [
-        argument.node.body,
-        argument.env.withNamed(argument.node.params, node.args, env),
-      ];
-    else ({ node, env } = argument);
+    else break;
   }
   return { node, env };
 }

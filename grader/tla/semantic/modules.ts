@@ -51,6 +51,7 @@ class LazyDefinition implements Definition {
   readonly at: TlaLocation;
   readonly params: readonly Local[];
   readonly variableOf: Instance | undefined;
+  isPlainLet = false;
   readonly #resolve: () => Core;
   #body: Core | undefined;
 
@@ -353,7 +354,7 @@ export class Modules {
     hidden: readonly InstanceParam[],
     order: number,
     visibleFrom = order,
-  ): Definition {
+  ): LazyDefinition {
     const before = scope.own(unit.name);
     if (before?.kind === 'definition' && before.definition.at.source === unit.at.source)
       throw new TlaError(
@@ -378,8 +379,11 @@ export class Modules {
     const recursive = recursiveOrders(units);
     units.forEach((unit, order) => {
       if (unit.kind === 'instance') this.#instance(unit, scope, [], order);
-      else if (unit.kind === 'definition')
-        definitions.push(this.#define(unit, scope, [], order, recursive.get(unit.name)));
+      else if (unit.kind === 'definition') {
+        const definition = this.#define(unit, scope, [], order, recursive.get(unit.name));
+        definition.isPlainLet = !recursive.has(unit.name);
+        definitions.push(definition);
+      }
     });
     return definitions;
   }

@@ -124,8 +124,8 @@ class Substitution {
     const captured = [...dependenciesOfBody(definition).locals];
     if (!captured.some((local) => this.#args.has(local) || this.#renamed.has(local)))
       return definition;
-    const { name, at, params, variableOf, body } = definition;
-    const copied = { name, at, variableOf, params: params.map(this.#bind), body };
+    const { name, at, params, variableOf, isPlainLet, body } = definition;
+    const copied = { name, at, variableOf, isPlainLet, params: params.map(this.#bind), body };
     // The copy is registered before its body is made, which may call it.
     this.#definitions.set(definition, copied);
     copied.body = this.copy(body);
