@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { applyEdit } from '../grader/bundler/loaded-bundle.ts';
 import { gradeBatch } from '../grader/course/batch.ts';
 import { exportBatch } from '../grader/course/export.ts';
+import { markClass } from '../grader/course/marks.ts';
 import { readRoster } from '../grader/course/roster.ts';
 import { grade } from '../grader/grading/grade.ts';
 import { asSimulated } from '../grader/lab/lab.ts';
@@ -68,11 +69,12 @@ try {
     mkdirSync(folder, { recursive: true });
     handIn(folder, i);
   }
-  const { students } = readRoster(join(base, 'class'));
+  const { students, table } = await readRoster(join(base, 'class'));
+  const folderOf = (name: string) => join(base, 'class', name);
   const points: number[] = [];
   const ownSeconds = await secondsOf(async () => {
-    for (const { folder } of students) {
-      const request = { lab: LAB, submission: folder, seeds: { mode: 'grade' } as const };
+    for (const { name } of students) {
+      const request = { lab: LAB, submission: folderOf(name), seeds: { mode: 'grade' } as const };
       points.push((await grade({ ...request, isolation: 'course', jobs: 1 })).earned);
     }
   });
@@ -81,7 +83,7 @@ try {
   const wholeSeconds = await secondsOf(async () => {
     const results = await gradeBatch({
       students,
-      submissionsOf: async ({ folder }) => [{ lab, folder, references: {} }],
+      submissionsOf: async ({ name }) => [{ lab, folder: folderOf(name), references: {} }],
       out,
       seeds: { mode: 'grade' },
       conditions: { grader: '0', seeds: 'grade' },
@@ -89,7 +91,15 @@ try {
       isolation: 'course',
       jobs: JOBS,
     });
-    exportBatch({ out, students, results, detail: 'full', command: 'lab', version: '0' });
+    const marked = markClass(students, results);
+    exportBatch({
+      out,
+      columns: table.header,
+      marked,
+      detail: 'full',
+      command: 'lab',
+      version: '0',
+    });
     const other = results.find(({ report }, i) => report?.earned !== points[i]);
     if (other)
       throw new Error(`${other.student} has ${other.report?.earned} points in the batch only`);

@@ -2,10 +2,11 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readBounded } from '../../grader/course/bounded-file.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { commitmentOf, parseSeedSet } from '../../grader/grading/seed-set.ts';
 import { isOnServers, isSimulated, type Lab } from '../../grader/lab/lab.ts';
-import { readText } from '../../grader/os/files.ts';
+import { decodeText } from '../../grader/os/files.ts';
 import {
   GUARANTEES,
   GUARANTEES_ON_SERVERS,
@@ -68,6 +69,8 @@ export function seedChoiceId(seeds: SeedChoice): string {
   return 'count' in seeds ? String(seeds.count) : seeds.mode;
 }
 
+const SEED_SET_BYTES_MAX = 16 * 1024 * 1024;
+
 export function seedsOf(options: CourseOptions): SeedChoice {
   const { seedSet } = options;
   if (seedSet === undefined) return selectSeeds('grade', options);
@@ -76,7 +79,10 @@ export function seedsOf(options: CourseOptions): SeedChoice {
     throw new UsageError({ what, todo: 'choose one of them' });
   }
   try {
-    return { mode: 'grade', from: parseSeedSet(readText(seedSet)).seeds };
+    const bytes = readBounded(seedSet, SEED_SET_BYTES_MAX);
+    if (bytes === undefined)
+      throw new Error(`it is larger than ${SEED_SET_BYTES_MAX / 2 ** 20} MiB`);
+    return { mode: 'grade', from: parseSeedSet(decodeText(bytes)).seeds };
   } catch (error) {
     const what = `${JSON.stringify(seedSet)} is not a seed set: ${(error as Error).message}`;
     throw new UsageError({ what, todo: 'make one: lab seed-set --secret-file FILE --name NAME' });

@@ -1,26 +1,37 @@
-/** Writes the tables and pages of a batch to `--out`, and lists the students who need attention. */
+/** Writes the tables and pages of a batch to `--out`, and says what is in them. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { exportBatch } from '../../grader/course/export.ts';
+import { exportBatch, gradebookFile } from '../../grader/course/export.ts';
+import { type Gradebook, gradebookOf } from '../../grader/course/gradebook.ts';
 import type { LatePolicy } from '../../grader/course/late.ts';
-import { describeMissingPoints } from '../../grader/course/missing-points.ts';
+import { type ColumnChoice, columnNamed } from '../../grader/course/mark-columns.ts';
+import { type MarkedResult, markClass } from '../../grader/course/marks.ts';
 import { type ResultLine, readResults, resultsFile } from '../../grader/course/results.ts';
 import type { Roster } from '../../grader/course/roster.ts';
+import { RosterError } from '../../grader/course/roster-error.ts';
+import type { SummaryLine } from '../../grader/course/roster-summary.ts';
 import type { Student } from '../../grader/course/student.ts';
-import { sanitizeLine } from '../../grader/results/sanitize.ts';
-import { wrap } from '../../grader/results/text.ts';
+import { course } from '../../grader/lab/catalog.ts';
+import { plural } from '../../grader/results/text.ts';
+import { abbreviateList } from '../../grader/submission/abbreviate.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { VERSION } from '../version.ts';
 import { displayPath } from '../workspace/workspace.ts';
+import { listAttention } from './attention.ts';
 import { COURSE_OPTIONS, detailOf } from './options.ts';
-import { ROSTER_OPTIONS } from './roster.ts';
+import { formatRosterSummary, ROSTER_OPTIONS } from './roster.ts';
 
 /** The options that the tables depend on. */
 export const CLASS_OPTIONS = {
   out: { type: 'text', value: 'folder', default: 'grades', help: 'the folder for the results' },
   detail: COURSE_OPTIONS.detail,
+  column: {
+    type: 'texts',
+    value: '[lab=]header',
+    help: 'the column of the roster that takes the marks, may be repeated',
+  },
   ...ROSTER_OPTIONS,
   percentPerDay: {
     type: 'count',
@@ -38,100 +49,92 @@ export const CLASS_OPTIONS = {
   },
 } as const;
 
+type ClassOptions = ValuesOf<typeof CLASS_OPTIONS>;
+
+export function latePolicyOf({ due }: Roster, options: ClassOptions): LatePolicy | undefined {
+  const { graceHours, percentPerDay, percentMax } = options;
+  return due === undefined ? undefined : { due, graceHours, percentPerDay, percentMax };
+}
+
+/** Refuses, before anything is graded, what would keep the gradebook from being written. */
+export function checkGradebookOptions(path: string, roster: Roster, options: ClassOptions): void {
+  columnChoicesOf(roster, options);
+  if (resolve(path) !== resolve(gradebookFile(options.out))) return;
+  const what = `the roster ${JSON.stringify(path)} would be replaced by the results`;
+  throw new UsageError({ what, todo: 'give another folder with --out' });
+}
+
+/** Parses `--column "Lab 3"` and `--column "raft=Lab 3"`. @throws {UsageError} */
+function columnChoicesOf(roster: Roster, { column = [] }: ClassOptions): ColumnChoice[] {
+  try {
+    return column.map((text) => {
+      const lab = course.find(({ slug }) => text.startsWith(`${slug}=`))?.slug;
+      if (lab === undefined) return { header: columnNamed(roster, text) };
+      return { lab, header: columnNamed(roster, text.slice(lab.length + 1)) };
+    });
+  } catch (error) {
+    if (!(error instanceof RosterError)) throw error;
+    throw new UsageError({ what: error.message, todo: error.todo ?? '' });
+  }
+}
+
 interface BatchOutcome {
   readonly students: readonly Student[];
   readonly results: readonly ResultLine[];
-  readonly options: ValuesOf<typeof CLASS_OPTIONS>;
+  readonly options: ClassOptions;
 }
 
 /**
- * Writes the tables and pages, lists who has no result and what to do, and returns the exit code.
+ * Writes the tables and pages, lists who needs attention and what to do, and returns the exit code.
  */
-export function reportBatch(
-  ui: Ui,
-  { due }: Roster,
-  { students, results, options }: BatchOutcome,
-): number {
-  const { out, graceHours, percentPerDay, percentMax } = options;
-  const late: LatePolicy | undefined =
-    due === undefined ? undefined : { due, graceHours, percentPerDay, percentMax };
-  const grades = exportBatch({
-    out,
-    students,
-    results,
+export function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome): number {
+  const { students, results, options } = outcome;
+  const marked = markClass(students, results, latePolicyOf(roster, options));
+  const { gradebook, remarks } = tryGradebook(roster, marked, outcome);
+  const paths = exportBatch({
+    out: options.out,
+    columns: roster.table.header,
+    marked,
+    gradebook,
     detail: detailOf(options),
     version: VERSION,
     command: ui.command,
-    late,
   });
-  const graded = results.filter(({ report }) => report !== undefined);
-  ui.out(
-    `${graded.length} submissions of ${students.length} students graded; grades: ${displayPath(grades)}`,
-  );
-  const groups = RESULT_GROUPS.map((group) => ({
-    ...group,
-    members: results.filter(group.includes),
-  }));
-  for (const { members, heading, describe, todo } of groups.filter(
-    ({ members }) => members.length > 0,
-  )) {
-    ui.out(`${members.length} ${heading}:`);
-    for (const result of members) {
-      const [first = '', ...rest] = wrap(
-        `- ${sanitizeLine(result.student)}: ${describe(result)}`,
-        76,
-      );
-      ui.out(`  ${first}`, ...rest.map((line) => `    ${line}`));
-    }
-    if (todo !== undefined) ui.out(`  do: ${todo}`);
+  const graded = marked.filter(({ result }) => result.report !== undefined);
+  const counts = `${plural(graded.length, 'submission')} of ${plural(students.length, 'student')}`;
+  ui.out(`${counts} graded; grades: ${displayPath(paths.grades)}`);
+  const exitCode = listAttention(ui, marked);
+  const unclaimed = roster.location?.type === 'found' ? roster.location.place.unclaimed : [];
+  const strays = unclaimed.filter(({ platform }) => platform !== undefined).map(({ name }) => name);
+  const summary: SummaryLine[] = [
+    ['Page', displayPath(paths.page)],
+    ['Gradebook', gradebook ? displayPath(paths.gradebook) : 'not written'],
+    ...remarks.map((remark): SummaryLine => ['', remark]),
+  ];
+  if (strays.length > 0) summary.unshift(['Nobody’s', `${abbreviateList(strays, 6)} (not graded)`]);
+  ui.out(...formatRosterSummary(summary));
+  return exitCode;
+}
+
+/** Makes the gradebook, or says why not. The grades are written in either case. */
+function tryGradebook(
+  roster: Roster,
+  marked: readonly MarkedResult[],
+  { students, options }: BatchOutcome,
+): { gradebook?: Gradebook; remarks: readonly string[] } {
+  if (students.length < roster.students.length) {
+    return { remarks: ['this is a shard; lab merge writes it for the whole class'] };
   }
-  return Math.max(...groups.map(({ members, exitCode }) => (members.length > 0 ? exitCode : 0)));
+  if (marked.every(({ result }) => result.report === undefined))
+    return { remarks: ['nobody has a mark'] };
+  try {
+    const gradebook = gradebookOf(roster, marked, columnChoicesOf(roster, options));
+    return { gradebook, remarks: gradebook.remarks };
+  } catch (error) {
+    if (!(error instanceof RosterError)) throw error;
+    return { remarks: [error.message, `do: ${error.todo}`] };
+  }
 }
-
-interface ResultGroup {
-  readonly heading: string;
-  readonly includes: (result: ResultLine) => boolean;
-  readonly describe: (result: ResultLine) => string;
-  readonly todo?: string;
-  /** The exit code of a batch in which this group is not empty. */
-  readonly exitCode: number;
-}
-
-/** The results that need attention. A submission that was graded and failed is not among them. */
-const RESULT_GROUPS: readonly ResultGroup[] = [
-  {
-    heading: 'with files that no lab can use, which were left out',
-    includes: ({ leftOut }) => leftOut !== undefined,
-    describe: ({ leftOut = [] }) => sanitizeLine(leftOut.join(', '), 200),
-    exitCode: 0,
-  },
-  {
-    heading: 'without a submission',
-    includes: ({ report, cause }) => !report && cause === 'absent',
-    describe: describeMissingPoints,
-    exitCode: 0,
-  },
-  {
-    heading: 'could not be graded, and have no points yet',
-    includes: ({ report, cause = 'submission' }) => !report && cause === 'submission',
-    describe: describeMissingPoints,
-    exitCode: 2,
-  },
-  {
-    heading: 'not graded through a fault of the grader or the machine',
-    includes: ({ report, cause }) => !report && cause === 'grader',
-    describe: describeMissingPoints,
-    todo: 'run the same command again',
-    exitCode: 3,
-  },
-  {
-    heading: 'undecided, through no fault of their own',
-    includes: ({ report }) => report?.verdict === 'undecided',
-    describe: describeMissingPoints,
-    todo: 'run the same command with --redo undecided',
-    exitCode: 3,
-  },
-];
 
 /** Reads the results of a batch, given its output folder or its results file. */
 export function loadResults(path: string) {

@@ -1,11 +1,18 @@
 /** Reads the roster for a command, formats its summary, and turns its errors into usage errors. */
 import { existsSync } from 'node:fs';
-import { type Roster, readRoster } from '../../grader/course/roster.ts';
+import type { Place } from '../../grader/course/locate.ts';
+import {
+  type RosterOptions as ReadOptions,
+  type Roster,
+  readRoster,
+} from '../../grader/course/roster.ts';
 import { RosterError } from '../../grader/course/roster-error.ts';
 import type { SummaryLine } from '../../grader/course/roster-summary.ts';
+import type { Student } from '../../grader/course/student.ts';
 import { type DateOrder, isZone } from '../../grader/course/times.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
-import { wrap } from '../../grader/results/text.ts';
+import { wrap, wrapIndented } from '../../grader/results/text.ts';
+import { abbreviateList } from '../../grader/submission/abbreviate.ts';
 import type { ValuesOf } from '../command.ts';
 import { nearest, UsageError } from '../terminal/errors.ts';
 import { displayPath } from '../workspace/workspace.ts';
@@ -41,13 +48,11 @@ export const ROSTER_OPTIONS = {
   },
 } as const;
 
-interface RosterOptions extends ValuesOf<typeof ROSTER_OPTIONS> {
-  readonly lab?: string;
-  readonly submissions?: string;
-}
+type RosterOptions = ValuesOf<typeof ROSTER_OPTIONS> &
+  Pick<ReadOptions, 'lab' | 'submissions' | 'recorded'>;
 
 /** @throws {UsageError} if the roster is unreadable, or ambiguous in a way that affects grades */
-export function loadRoster(path: string, options: RosterOptions): Roster {
+export async function loadRoster(path: string, options: RosterOptions): Promise<Roster> {
   const { timezone, ...choices } = options;
   if (timezone !== undefined && !isZone(timezone)) {
     const zones = Intl.supportedValuesOf('timeZone');
@@ -61,7 +66,7 @@ export function loadRoster(path: string, options: RosterOptions): Roster {
   }
   const dateOrder = parseDateOrder(options.dateOrder);
   try {
-    return readRoster(path, { ...choices, timezone, dateOrder });
+    return await readRoster(path, { ...choices, timezone, dateOrder });
   } catch (error) {
     if (!(error instanceof RosterError)) throw error;
     const what = error.message.startsWith('--')
@@ -93,20 +98,38 @@ export function formatRosterSummary(summary: readonly SummaryLine[]): string[] {
 }
 
 /**
- * Rejects a roster if no student's folder was found, or if several folders hold submissions.
- * Grading would then only hand out zeros.
+ * Rejects a roster if no student's hand-in was found, or if several places hold some. Grading would
+ * then only hand out zeros.
  */
-export function requireStudentFolders(path: string, { students, ambiguousBases }: Roster): void {
-  const todo = 'name the folder that holds them with --submissions, or add a column dir';
-  if (ambiguousBases) {
-    const what = 'several folders hold submissions of this class';
+export function requireHandIns(path: string, { students, location }: Roster): void {
+  if (location?.type === 'several') {
     throw new UsageError({
-      what,
-      allowed: ambiguousBases.map((folder) => displayPath(folder)),
-      todo,
+      what: 'several folders or zip files hold submissions of this class',
+      allowed: location.places.map((place) => sanitizeLine(displayPath(place.path))),
+      todo: 'name the one that counts with --submissions',
     });
   }
-  if (students.some(({ folder, unclear }) => unclear || existsSync(folder))) return;
-  const what = `no student of ${JSON.stringify(path)} has a folder`;
-  throw new UsageError({ what, todo });
+  const isThere = ({ handIn }: Student) =>
+    handIn.type === 'named' ? existsSync(handIn.path) : handIn.type !== 'none';
+  if (students.some(isThere)) return;
+  const first = students[0]?.handIn;
+  const found = (location?.type === 'nowhere' ? location.places : []).map(describePlace);
+  const lines = [
+    `no student of ${JSON.stringify(path)} has a folder or a file`,
+    `looked for: ${abbreviateList(students.map(({ name }) => name))}, and their other names and ids in the roster`,
+    ...found.slice(0, PLACES_MAX),
+    ...(first?.type === 'named' ? [`${sanitizeLine(displayPath(first.path))} is missing`] : []),
+  ];
+  throw new UsageError({
+    what: lines.flatMap((line, i) => (i === 0 ? line : wrapIndented(line, 80))).join('\n'),
+    todo: 'give the download of this class with --submissions, or add a column dir',
+  });
+}
+
+const PLACES_MAX = 5;
+
+function describePlace({ path, items, trouble }: Place): string {
+  const contents =
+    items.length > 0 ? `has ${abbreviateList(items.map(({ name }) => name))}` : 'has nothing else';
+  return `${JSON.stringify(sanitizeLine(displayPath(path)))} ${trouble ?? contents}`;
 }

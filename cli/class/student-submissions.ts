@@ -1,38 +1,77 @@
 /** Finds a student's submissions, and exports those of a whole class for a similarity tool. */
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import type { GradingFailure, SubmissionToGrade } from '../../grader/course/batch.ts';
+import { existsSync, mkdtempSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { GradingFailure } from '../../grader/course/batch.ts';
+import { downloadAt } from '../../grader/course/download.ts';
+import { type GatheredHandIn, gatherHandIn } from '../../grader/course/gather.ts';
 import { flattenUsageMessage } from '../../grader/course/missing-points.ts';
 import { exportForTool, type StudentSubmission, TOOLS } from '../../grader/course/similarity.ts';
-import type { Student } from '../../grader/course/student.ts';
+import type { HandIn, Student } from '../../grader/course/student.ts';
+import type { Submission } from '../../grader/submission/find.ts';
+import type { MistakenSubmission } from '../../grader/submission/mistakes.ts';
+import { entriesIn } from '../../grader/submission/read.ts';
+import { withTempFolder } from '../../grader/submission/temp-folder.ts';
+import { ZipError } from '../../grader/submission/zip.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { submissionsIn } from './submissions.ts';
 
-type FoundSubmission = Omit<SubmissionToGrade, 'references'>;
+type FoundSubmission = Submission | MistakenSubmission;
+
+const absent = (why = ''): GradingFailure => ({
+  cause: 'absent',
+  trouble: `nothing was handed in${why}`,
+});
+/** A failure that only the instructor can settle. The student has no mark until then. */
+const unsettled = (trouble: string): GradingFailure => ({ cause: 'submission', trouble });
 
 /** Returns a student's submissions, or why there are none. An exception is the grader's fault. */
 export async function findStudentSubmissions(
-  student: Student,
-  lab?: string,
+  { handIn }: Student,
+  options: { lab?: string | undefined; scratch: string },
 ): Promise<readonly FoundSubmission[] | GradingFailure> {
-  const { folder, unclear, isFolderExplicit } = student;
-  if (unclear) return { cause: 'submission', trouble: `${unclear}; add a column dir` };
-  if (!existsSync(folder)) {
-    const name = displayPath(folder);
-    return isFolderExplicit
-      ? { cause: 'submission', trouble: `the roster names the folder ${name}, which is missing` }
-      : { cause: 'absent', trouble: `nothing was handed in: there is no folder ${name}` };
+  const gathered = await gather(handIn, options.scratch);
+  if ('trouble' in gathered) return gathered;
+  const { folder, notes } = gathered;
+  if (entriesIn(folder)?.every(({ name }) => name.startsWith('.')))
+    return absent(': the folder is empty');
+  try {
+    const found = await submissionsIn(folder, options);
+    if (found.type === 'submissions') {
+      return found.submissions.map((each) => ({
+        ...each,
+        notes: [...notes, ...(each.notes ?? [])],
+      }));
+    }
+    const { kind, lab, isStandIn, mistake } = found;
+    if (kind === 'twice')
+      return unsettled(`${mistake.text}; name the one that counts in a column dir`);
+    if (isStandIn && kind === 'not-begun') return absent(`: ${mistake.text}`);
+    if (isStandIn) return unsettled(`${mistake.text}; with --lab, that earns 0 points`);
+    return [{ lab, mistake, notes }];
+  } catch (error) {
+    if (error instanceof UsageError) return unsettled(error.message);
+    throw error;
+  }
+}
+
+async function gather(handIn: HandIn, scratch: string): Promise<GatheredHandIn | GradingFailure> {
+  if (handIn.type === 'none') return absent();
+  if (handIn.type === 'unclear') return unsettled(`${handIn.why}; add a column dir`);
+  if (handIn.type === 'named') {
+    const { path } = handIn;
+    if (downloadAt(path)) return { folder: path, notes: [] };
+    const state = existsSync(path) ? 'a file' : 'missing';
+    return unsettled(`the roster names the folder ${displayPath(path)}, which is ${state}`);
   }
   try {
-    return await submissionsIn(folder, lab);
+    return await gatherHandIn(handIn, scratch);
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    const isEmpty = readdirSync(folder).every((name) => name.startsWith('.'));
-    return isEmpty
-      ? { cause: 'absent', trouble: 'nothing was handed in: the folder is empty' }
-      : { cause: 'submission', trouble: error.message };
+    if (!(error instanceof ZipError)) throw error;
+    // The platform wrote this zip file, so the student may have done nothing wrong.
+    const what = `the hand-in cannot be taken from ${basename(error.file)}, as it ${error.message}`;
+    return unsettled(`${what}; download or unpack it again`);
   }
 }
 
@@ -47,16 +86,24 @@ export async function exportForSimilarityTool(
     const what = `--export-for got ${JSON.stringify(toolName)}`;
     throw new UsageError({ what, value: toolName, allowed: TOOLS, todo: 'give one of these' });
   }
-  const submissions: StudentSubmission[] = [];
-  for (const student of students) {
-    const found = await findStudentSubmissions(student, lab);
-    if ('trouble' in found) ui.err(`- ${student.name}: ${flattenUsageMessage(found.trouble)}`);
-    else submissions.push(...found.map((submission) => ({ student, ...submission })));
-  }
-  if (submissions.length === 0) {
-    throw new UsageError({ what: 'nobody has handed in anything', todo: 'check the roster' });
-  }
-  for (const written of await exportForTool(tool, submissions, join(out, tool))) {
+  const exports = await withTempFolder(async (base) => {
+    const submissions: StudentSubmission[] = [];
+    for (const student of students) {
+      const scratch = mkdtempSync(join(base, 'student-'));
+      const found = await findStudentSubmissions(student, { lab, scratch });
+      const skip = (why: string) => ui.err(`- ${student.name}: ${flattenUsageMessage(why)}`);
+      if ('trouble' in found) skip(found.trouble);
+      for (const each of 'trouble' in found ? [] : found) {
+        if ('mistake' in each) skip(each.mistake.text);
+        else submissions.push({ student, ...each });
+      }
+    }
+    if (submissions.length === 0) {
+      throw new UsageError({ what: 'nobody has handed in anything', todo: 'check the roster' });
+    }
+    return exportForTool(tool, submissions, join(out, tool));
+  });
+  for (const written of exports) {
     for (const { student, why } of written.leftOut) ui.err(`- ${student}: ${why}`);
     ui.out(
       `${written.lab}: ${written.students} submissions for ${tool}`,

@@ -2,9 +2,12 @@
  * `lab batch <roster>`: grades a whole class. Results are saved as they come, so it can be resumed.
  */
 import { gradeBatch, type RegradeOptions } from '../../grader/course/batch.ts';
+import type { LatePolicy } from '../../grader/course/late.ts';
+import { formatMark, markOf } from '../../grader/course/marks.ts';
 import { describeMissingPoints } from '../../grader/course/missing-points.ts';
-import type { ResultLine } from '../../grader/course/results.ts';
+import { NO_LAB, type ResultLine } from '../../grader/course/results.ts';
 import { shardOf } from '../../grader/course/roster.ts';
+import type { Student } from '../../grader/course/student.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import {
   COURSE_OPTIONS,
@@ -14,25 +17,31 @@ import {
   seedChoiceId,
   seedsOf,
 } from '../class/options.ts';
-import { CLASS_OPTIONS, reportBatch } from '../class/outcome.ts';
-import { formatRosterSummary, loadRoster, requireStudentFolders } from '../class/roster.ts';
+import {
+  CLASS_OPTIONS,
+  checkGradebookOptions,
+  latePolicyOf,
+  reportBatch,
+} from '../class/outcome.ts';
+import { formatRosterSummary, loadRoster, requireHandIns } from '../class/roster.ts';
 import { exportForSimilarityTool, findStudentSubmissions } from '../class/student-submissions.ts';
 import { defineCommand } from '../command.ts';
-import { UsageError } from '../terminal/errors.ts';
-import { findLab, referencesOf } from '../workspace/select.ts';
+import { nearest, UsageError } from '../terminal/errors.ts';
+import type { Ui } from '../terminal/ui.ts';
+import { findLab, referencesOf, splitList } from '../workspace/select.ts';
 
 export const command = defineCommand({
   summary: 'grade a class; run the same command again to resume',
   arguments: {
-    roster: { type: 'required', help: 'a folder with one folder per student, or a CSV file' },
+    roster: { type: 'required', help: 'a CSV file, or a folder or zip file of all submissions' },
   },
   options: {
     ...CLASS_OPTIONS,
     lab: { type: 'text', value: 'lab', help: 'only this lab' },
     submissions: {
       type: 'text',
-      value: 'folder',
-      help: 'the folder with the students’ folders (default: beside the roster)',
+      value: 'path',
+      help: 'the download, as a folder or zip file (default: beside the roster)',
     },
     withReference: {
       type: 'text',
@@ -61,42 +70,44 @@ export const command = defineCommand({
     },
   },
   async run(ui, { roster: path, ...options }) {
-    const roster = loadRoster(path, options);
+    const roster = await loadRoster(path, options);
     const allStudents = roster.students;
     const students = options.shard ? shardOf(allStudents, parseShard(options.shard)) : allStudents;
-    const { lab, withReference, jobs, out } = options;
-    ui.err(...formatRosterSummary([...roster.summary, ...roster.folderSummary]));
-    requireStudentFolders(path, roster);
+    const { lab, jobs, out } = options;
+    ui.err(...formatRosterSummary([...roster.summary, ...roster.handInSummary]));
+    requireHandIns(path, roster);
     if (options.exportFor !== undefined)
       return exportForSimilarityTool(ui, students, { ...options, exportFor: options.exportFor });
     const seeds = seedsOf(options);
     const isolation = isolationOf(options);
+    const references = splitList(options.withReference).filter((slug) => slug !== 'none');
+    for (const slug of references) findLab(slug);
+    const redo = parseRedo(allStudents, options.redo);
+    checkGradebookOptions(path, roster, options);
     const labs = lab === undefined ? undefined : [await findLab(lab).load()];
     ui.err(...(await isolationLines(isolation, labs)));
     const interrupt = new AbortController();
     const onInterrupt = () => interrupt.abort(new Error('interrupted'));
     process.once('SIGINT', onInterrupt);
-    let doneCount = 0;
     try {
       const results = await gradeBatch({
         students,
-        submissionsOf: async (student) => {
-          const submissions = await findStudentSubmissions(student, lab);
+        submissionsOf: async (student, scratch) => {
+          const submissions = await findStudentSubmissions(student, { lab, scratch });
           if ('trouble' in submissions) return submissions;
           return submissions.map((submission) => ({
             ...submission,
-            references: referencesIn(submission.lab, withReference),
+            references: referencesIn(submission.lab, references),
           }));
         },
         out,
         seeds,
         conditions: { grader: graderId(), seeds: seedChoiceId(seeds) },
-        redo: parseRedo(options.redo),
+        redo,
         isolation,
         jobs,
         signal: interrupt.signal,
-        onResult: (result, wasCached) =>
-          ui.err(progressLine(++doneCount, students.length, result, wasCached)),
+        onResult: progressPrinter(ui, students, latePolicyOf(roster, options)),
       });
       return reportBatch(ui, roster, { students, results, options });
     } catch (error) {
@@ -113,28 +124,33 @@ export const command = defineCommand({
  * Returns the references of `--with-reference` that this lab uses. The option may name others,
  * because it applies to every lab in the batch.
  */
-function referencesIn(lab: Parameters<typeof referencesOf>[0], option = 'none') {
-  const wanted = option.split(',').filter((slug) => lab.uses?.includes(slug));
+function referencesIn(lab: Parameters<typeof referencesOf>[0], slugs: readonly string[]) {
+  const wanted = slugs.filter((slug) => lab.uses?.includes(slug));
   return referencesOf(lab, wanted.length > 0 ? wanted.join(',') : 'none');
 }
 
-function progressLine(
-  doneCount: number,
-  total: number,
-  result: ResultLine,
-  wasCached: boolean,
-): string {
-  const { student, lab, report } = result;
-  const count = `${doneCount}/${total}`.padStart(9);
-  const points = report ? `${report.earned}/${report.points}` : '-';
-  const parts = [
-    sanitizeLine(student),
-    lab,
-    points,
-    ...(wasCached ? ['(as before)'] : []),
-    describeMissingPoints(result),
-  ];
-  return `${count}  ${parts.join('  ')}`.trimEnd().slice(0, 160);
+/** Prints a line for each result. The total grows when a student turns out to have several labs. */
+function progressPrinter(ui: Ui, students: readonly Student[], late: LatePolicy | undefined) {
+  const byName = new Map(students.map((student) => [student.name, student]));
+  const waiting = new Set(byName.keys());
+  let doneCount = 0;
+  return (result: ResultLine, isReused: boolean) => {
+    const student = byName.get(result.student);
+    const mark = student && markOf(student, result, late);
+    waiting.delete(result.student);
+    doneCount++;
+    const parts = [
+      `${doneCount}/${doneCount + waiting.size}`.padStart(9),
+      sanitizeLine(result.student),
+      result.lab === NO_LAB ? '' : result.lab,
+      mark ? formatMark(mark) : '',
+      mark?.percentTaken ? '(late)' : '',
+      isReused ? '(as before)' : '',
+      describeMissingPoints(result),
+    ];
+    const line = parts.filter(Boolean).join('  ');
+    ui.err(line.length > 80 ? `${line.slice(0, 79)}…` : line);
+  };
 }
 
 function parseShard(text: string): { index: number; count: number } {
@@ -144,8 +160,9 @@ function parseShard(text: string): { index: number; count: number } {
   throw new UsageError({ what, todo: 'give the part and how many there are, such as --shard 1/4' });
 }
 
-function parseRedo(text = ''): RegradeOptions {
-  const items = text.split(',').filter(Boolean);
+function parseRedo(all: readonly Student[], text = ''): RegradeOptions {
+  // A name may contain commas and spaces, and PowerShell turns a comma into a space.
+  const items = text.split(/[,\s]+(?=(?:failed|undecided)(?:$|[,\s])|student=)/).filter(Boolean);
   const students = items.flatMap((item) => (item.startsWith('student=') ? item.slice(8) : []));
   const [invalid] = items.filter((item) => !/^(failed|undecided|student=.+)$/.test(item));
   if (invalid !== undefined) {
@@ -157,6 +174,13 @@ function parseRedo(text = ''): RegradeOptions {
       allowed,
       todo: 'give some of these, separated by commas',
     });
+  }
+  const names = all.map(({ name }) => name);
+  const unknown = students.find((name) => !names.includes(name));
+  if (unknown !== undefined) {
+    const what = `--redo names ${JSON.stringify(unknown)}, who is not in the roster`;
+    const todo = 'give the name by which the progress lines call the student';
+    throw new UsageError({ what, allowed: nearest(unknown, names), todo });
   }
   return { failed: items.includes('failed'), undecided: items.includes('undecided'), students };
 }

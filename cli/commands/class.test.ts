@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { labFolder } from '../../grader/os/paths.ts';
+import { formats } from '../../grader/report/formats/index.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { command as batch } from './batch.ts';
 import { command as grade } from './grade.ts';
@@ -82,7 +83,7 @@ describe('lab batch', () => {
     expect(grades).toContain('ada,02.12.2026 00:30,kv-server,0,100,failed,1,10,0,');
     expect(grades).toContain('server.ts:1:');
     expect(text).toContain('- ada: My notes – final.docx');
-    expect(grades).toContain('nothing was handed in: there is no folder');
+    expect(grades).toContain('bob,,,0,0,not graded,0,0,0,,nothing was handed in');
     expect(code).toBe(0);
   });
 
@@ -105,6 +106,26 @@ describe('lab batch', () => {
   test('refuses a class without a single folder, before anything is written', async () => {
     await expect(runBatch('student\nada\n')).rejects.toThrow(/no student of .* has a folder/);
     expect(existsSync(join(base, 'grades'))).toBe(false);
+  });
+
+  test.each([
+    [
+      { redo: 'failed,student=adda' },
+      '--redo names "adda", who is not in the roster\n  allowed: ada',
+    ],
+    [{ withReference: 'rafft' }, 'there is no lab "rafft"; did you mean raft?'],
+    [{ column: ['Lab 2'] }, 'names no column for marks of the roster\n  do: give one of "Lab 1"'],
+  ])('refuses %j before anything is graded', async (options, message) => {
+    writeBrokenSubmission('ada');
+    await expect(runBatch('student,Lab 1\nada,\n', options)).rejects.toThrow(message);
+    expect(existsSync(join(base, 'grades'))).toBe(false);
+  });
+
+  test('does not write the marks over the roster', async () => {
+    writeBrokenSubmission('ada');
+    const roster = join(base, 'gradebook.csv');
+    writeFileSync(roster, 'student\nada\n');
+    await expect(runBatch('', { roster, out: base })).rejects.toThrow('would be replaced');
   });
 
   test('suggests the nearest name for an unknown time zone', async () => {
@@ -141,7 +162,7 @@ describe('lab grade --report', () => {
     expect(existsSync(pathOf('out/r.json'))).toBe(true);
   });
 
-  test('Classroom 50: a result without SUBMITTED_AT, and exit code 0 for a failed submission', async () => {
+  function stubClassroom50(): void {
     const variables = {
       CLASSROOM: 'ds',
       ASSIGNMENT: 'kv',
@@ -154,6 +175,57 @@ describe('lab grade --report', () => {
     };
     for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
     vi.stubEnv('SUBMITTED_AT', undefined);
+  }
+
+  /** Grades a folder, and returns its report in every format. */
+  async function reportsOf(folder: string, options: { lab?: string } = {}) {
+    stubClassroom50();
+    const report = formats.map(({ name }) => `${name}=${pathOf(name)}`);
+    expect(await grade.run(ui, { path: [folder], report, ...options })).toBe(0);
+    return formats.map(({ name }) => readFileSync(pathOf(name), 'utf8'));
+  }
+
+  test('an empty submission has 0 points and the reason, in every format', async () => {
+    mkdirSync(pathOf('empty'));
+    for (const text of await reportsOf(pathOf('empty'), { lab: 'kv-server' })) {
+      expect(text).toContain('the submission has no server.ts: it is empty');
+    }
+    expect(JSON.parse(readFileSync(pathOf('json'), 'utf8'))).toMatchObject({
+      earned: 0,
+      points: 100,
+    });
+  });
+
+  test('the first push of a student says how to begin', async () => {
+    for (const name of ['labs', 'grader']) mkdirSync(pathOf(name));
+    expect(await grade.run(ui, { path: [base] })).toBe(1);
+    expect(printed).toEqual([
+      '✗ there is nothing to grade',
+      '  no lab is begun yet',
+      '      Begin with "npx lab start payments", and commit the folder work/.',
+    ]);
+  });
+
+  test('every format says which files came from the skeleton', async () => {
+    rmSync(join(writeBrokenSubmission('ada'), 'lock.ts'));
+    for (const text of await reportsOf(pathOf('ada'), { lab: 'kv-server' })) {
+      expect(text).toContain('taken from the skeleton of kv-server: lock.ts');
+    }
+  });
+
+  test('a given file with Windows line ends is unchanged', async () => {
+    const file = join(writeBrokenSubmission('ada'), 'main.ts');
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll('\n', '\r\n'));
+    await grade.run(ui, { path: [pathOf('ada')], lab: 'kv-server' });
+    expect(printed.join('\n')).not.toContain('Changes in main.ts');
+  });
+
+  test('a path that does not exist is the mistake of the caller', async () => {
+    await expect(grade.run(ui, { path: [pathOf('gone')] })).rejects.toThrow('is missing');
+  });
+
+  test('Classroom 50: a result without SUBMITTED_AT, and exit code 0 for a failed submission', async () => {
+    stubClassroom50();
     expect(await runGrade({ report: [`classroom50=${pathOf('result.json')}`] })).toBe(0);
     expect(JSON.parse(readFileSync(pathOf('result.json'), 'utf8'))).toMatchObject({
       schema: 'classroom50/result/v1',

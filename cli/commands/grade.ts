@@ -1,12 +1,12 @@
 /** `lab grade <path…>`: grades submissions for a course, without any interaction. */
 import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, mkdtempSync, realpathSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
 import { problemReport } from '../../grader/grading/assemble.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
-import { writeAtomically } from '../../grader/os/files.ts';
+import { readText, writeAtomically } from '../../grader/os/files.ts';
 import type { Isolation } from '../../grader/os/isolation.ts';
 import { givenFile } from '../../grader/os/paths.ts';
 import { type Detail, withDetail } from '../../grader/report/detail.ts';
@@ -14,12 +14,18 @@ import {
   MissingMetadataError,
   type ReportFormat,
   type ReportMetadata,
+  unbuiltLines,
+  withNotes,
 } from '../../grader/report/formats/format.ts';
 import { annotations, withCommandsStopped } from '../../grader/report/formats/github.ts';
 import { formats } from '../../grader/report/formats/index.ts';
 import { exitCodeOf, type Report, worstOf } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
+import { wrap } from '../../grader/results/text.ts';
 import { withSubmissionCopy } from '../../grader/submission/copy.ts';
+import type { Submission } from '../../grader/submission/find.ts';
+import type { MistakenSubmission } from '../../grader/submission/mistakes.ts';
+import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import {
   COURSE_OPTIONS,
   detailOf,
@@ -27,7 +33,7 @@ import {
   isolationOf,
   seedsOf,
 } from '../class/options.ts';
-import { type Submission, submissionsIn } from '../class/submissions.ts';
+import { submissionsIn } from '../class/submissions.ts';
 import { defineCommand, type ValuesOf } from '../command.ts';
 import { gradeAndPrint, leftOutLines, showOutcome } from '../grading/print.ts';
 import { JOBS, JSON_REPORT } from '../options.ts';
@@ -71,37 +77,68 @@ type GradeArgs = ValuesOf<typeof OPTIONS>;
 export const command = defineCommand({
   summary: 'grade submissions for a course',
   arguments: {
-    path: { type: 'some', help: 'submissions, or folders of submissions named after their labs' },
+    path: { type: 'some', help: 'submissions, or folders or zip files that hold some' },
   },
   options: OPTIONS,
-  async run(ui, { path: paths, ...options }) {
-    const seeds = seedsOf(options);
-    const detail = detailOf(options);
-    const isolation = isolationOf(options);
-    const targets = parseReportTargets(options.report ?? []);
-    const found = await Promise.all(paths.map((path) => submissionsIn(path, options.lab)));
-    const submissions = found.flat();
-    const silent = options.json ?? false;
-    const labs = submissions.map((submission) => submission.lab);
-    if (!silent) ui.err(...(await isolationLines(isolation, labs)));
-    const reports: Report[] = [];
-    const stopToken = process.env.GITHUB_ACTIONS === 'true' ? randomUUID() : undefined;
-    if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(0, 1));
-    for (const submission of submissions) {
-      if (!silent && submissions.length > 1) ui.out(...headingOf(submission, reports.length > 0));
-      const report = await gradeOne(ui, submission, { options, seeds, detail, isolation, silent });
-      if (!silent) showOutcome(ui, report, { legend: await legendOf(submission.lab) });
-      reports.push(report);
-    }
-    if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(1));
-    const metadata = reportMetadataOf(ui, options, submissions);
-    if (stopToken && !silent) ui.out(...annotations(reports, metadata));
-    if (silent) ui.out(JSON.stringify(reports.length === 1 ? reports[0] : reports, null, 2));
-    writeReports(ui, targets, reports, metadata);
-    const code = exitCodeOf({ verdict: worstOf(reports.map((report) => report.verdict)) });
-    return code === 1 && targets.some(({ format }) => format.needsExitCodeZero) ? 0 : code;
-  },
+  run: (ui, { path: paths, ...options }) =>
+    withTempFolder((scratch) => gradePaths(ui, paths, options, scratch)),
 });
+
+/** A submission, or a student's mistake that is reported in its place. */
+type Gradable = (Submission | MistakenSubmission) & {
+  /** The folder for headings and annotations; missing if it is inside a zip file. */
+  readonly shownFolder?: string;
+};
+
+async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, scratch: string) {
+  const seeds = seedsOf(options);
+  const detail = detailOf(options);
+  const isolation = isolationOf(options);
+  const targets = parseReportTargets(options.report ?? []);
+  const found = await Promise.all(paths.map((path) => gradablesIn(path, options.lab, scratch)));
+  const submissions = found.flat();
+  const silent = options.json ?? false;
+  const labs = submissions.flatMap((submission) => ('mistake' in submission ? [] : submission.lab));
+  if (!silent) ui.err(...(await isolationLines(isolation, labs)));
+  const reports: Report[] = [];
+  const stopToken = process.env.GITHUB_ACTIONS === 'true' ? randomUUID() : undefined;
+  if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(0, 1));
+  for (const submission of submissions) {
+    if (!silent && submissions.length > 1) ui.out(...headingOf(submission, reports.length > 0));
+    const report = await gradeOne(ui, submission, { options, seeds, detail, isolation, silent });
+    if (!silent) await showReport(ui, submission.lab, report);
+    reports.push(report);
+  }
+  if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(1));
+  const metadata = reportMetadataOf(ui, options, submissions);
+  if (stopToken && !silent) ui.out(...annotations(reports, metadata));
+  if (silent) ui.out(JSON.stringify(reports.length === 1 ? reports[0] : reports, null, 2));
+  writeReports(ui, targets, reports, metadata);
+  const code = exitCodeOf({ verdict: worstOf(reports.map((report) => report.verdict)) });
+  return code === 1 && targets.some(({ format }) => format.needsExitCodeZero) ? 0 : code;
+}
+
+async function gradablesIn(
+  path: string,
+  lab: string | undefined,
+  base: string,
+): Promise<Gradable[]> {
+  const scratch = realpathSync(mkdtempSync(join(base, 'path-')));
+  const found = await submissionsIn(path, { lab, scratch });
+  const shown = (folder: string) => sanitizeLine(displayPath(folder).split(sep).join('/'));
+  if (found.type === 'mistake') return [{ ...found, shownFolder: shown(resolve(path)) }];
+  return found.submissions.map((submission) =>
+    submission.folder.startsWith(scratch)
+      ? submission
+      : { ...submission, shownFolder: shown(submission.folder) },
+  );
+}
+
+async function showReport(ui: Ui, lab: Lab, report: Report): Promise<void> {
+  if (report.problems.length > 0) ui.out(...unbuiltLines(report, ui.style));
+  else showOutcome(ui, report, { legend: await legendOf(lab) });
+  ui.out(...(report.notes ?? []).flatMap((note) => wrap(note, 80)));
+}
 
 /**
  * Error codes that mean the user chose a bad path. Others, such as a full disk, are the machine's
@@ -154,37 +191,40 @@ interface GradingSettings {
 
 async function gradeOne(
   ui: Ui,
-  { lab, folder }: Submission,
+  submission: Gradable,
   { options, seeds, detail, isolation, silent }: GradingSettings,
 ): Promise<Report> {
+  const { lab } = submission;
+  if ('mistake' in submission) return problemReport(lab, [submission.mistake]);
   const references = referencesOf(lab, options.withReference);
   const jobs = options.jobs === undefined ? {} : { jobs: options.jobs };
-  const report = await withSubmissionCopy(lab, folder, references, (copy) => {
+  const report = await withSubmissionCopy(lab, submission.folder, references, async (copy) => {
     const { folder, uses, problems, leftOut } = copy;
     if (!silent) ui.err(...leftOutLines(leftOut));
-    if (problems.length > 0) return Promise.resolve(problemReport(lab, problems));
+    if (problems.length > 0) return problemReport(lab, problems);
     const ignored = changedGivenFiles(lab, folder);
     if (!silent && ignored.length > 0) {
       ui.err(`Changes in ${ignored.join(', ')} do not count: the lab provides these files.`);
     }
     const request = { submission: folder, seeds, uses, isolation, ...jobs };
-    return gradeAndPrint(ui, lab, request, { silent, detail });
+    const graded = await gradeAndPrint(ui, lab, request, { silent, detail });
+    return withNotes(graded, [...(submission.notes ?? []), ...copy.notes]);
   });
   return withDetail(report, detail);
 }
 
 /** The given files that the submission has changed. The grader uses its own copies instead. */
 function changedGivenFiles({ slug, given }: Lab, folder: string): readonly string[] {
-  const text = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : undefined);
+  const text = (path: string) => (existsSync(path) ? readText(path) : undefined);
   return given.filter((name) => {
     const own = text(join(folder, name));
     return own !== undefined && own !== text(givenFile(slug, name));
   });
 }
 
-const headingOf = ({ lab, folder }: Submission, needsBlankLine: boolean) => [
+const headingOf = ({ lab, shownFolder }: Gradable, needsBlankLine: boolean) => [
   ...(needsBlankLine ? [''] : []),
-  `== ${lab.title} (${sanitizeLine(displayPath(folder))})`,
+  `== ${lab.title} (${shownFolder ?? 'from a zip file'})`,
 ];
 
 interface ReportTarget {
@@ -207,7 +247,7 @@ function parseReportTargets(specs: readonly string[]): ReportTarget[] {
 function reportMetadataOf(
   ui: Ui,
   options: GradeArgs,
-  submissions: readonly Submission[],
+  submissions: readonly Gradable[],
 ): ReportMetadata {
   const { env } = process;
   const [only] = submissions.length === 1 ? submissions : [];
@@ -217,6 +257,6 @@ function reportMetadataOf(
     platform: env,
     ...(options.student === undefined ? {} : { student: options.student }),
     ...(env.SUBMITTED_AT === undefined ? {} : { submittedAt: env.SUBMITTED_AT }),
-    ...(only ? { folder: sanitizeLine(displayPath(only.folder)) } : {}),
+    ...(only?.shownFolder ? { folder: only.shownFolder } : {}),
   };
 }

@@ -1,7 +1,13 @@
 /** `lab merge <folders…>`: combines the results of a class that was graded in shards. */
 import { existsSync } from 'node:fs';
+import { mergeGradedFiles } from '../../grader/course/graded-files.ts';
 import { type ResultLine, ResultLog, resultsFile } from '../../grader/course/results.ts';
-import { CLASS_OPTIONS, loadResults, reportBatch } from '../class/outcome.ts';
+import {
+  CLASS_OPTIONS,
+  checkGradebookOptions,
+  loadResults,
+  reportBatch,
+} from '../class/outcome.ts';
 import { formatRosterSummary, loadRoster } from '../class/roster.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -25,22 +31,13 @@ export const command = defineCommand({
     ...CLASS_OPTIONS,
   },
   async run(ui, { folders, ...options }) {
-    const roster = loadRoster(options.roster, options);
+    const results = mergeResults(folders);
+    const recorded = new Map(results.map((result) => [result.student, result]));
+    const roster = await loadRoster(options.roster, { ...options, recorded });
     const { students } = roster;
     ui.err(...formatRosterSummary(roster.summary));
-    const merged = new Map<string, ResultLine>();
-    for (const folder of folders) {
-      for (const [key, line] of loadResults(folder)) {
-        const other = merged.get(key);
-        if (other && JSON.stringify(other) !== JSON.stringify(line)) {
-          const what = `${line.student} has two different results for ${line.lab}`;
-          throw new UsageError({ what, todo: `check ${folder}: is it a shard of this class?` });
-        }
-        merged.set(key, line);
-      }
-    }
-    const results = [...merged.values()];
-    const missing = students.filter(({ name }) => !results.some((r) => r.student === name));
+    checkGradebookOptions(options.roster, roster, options);
+    const missing = students.filter(({ name }) => !recorded.has(name));
     if (missing.length > 0) {
       const names = missing.slice(0, 5).map(({ name }) => name);
       const what = `${missing.length} of ${students.length} students are in no shard: ${names.join(', ')}${missing.length > 5 ? ' …' : ''}`;
@@ -54,6 +51,22 @@ export const command = defineCommand({
     const log = new ResultLog(file);
     for (const line of results) log.append(line);
     log.close();
+    for (const folder of folders) mergeGradedFiles(folder, options.out);
     return reportBatch(ui, roster, { students, results, options });
   },
 });
+
+function mergeResults(folders: readonly string[]): ResultLine[] {
+  const merged = new Map<string, ResultLine>();
+  for (const folder of folders) {
+    for (const [key, line] of loadResults(folder)) {
+      const other = merged.get(key);
+      if (other && JSON.stringify(other) !== JSON.stringify(line)) {
+        const what = `${line.student} has two different results for ${line.lab}`;
+        throw new UsageError({ what, todo: `check ${folder}: is it a shard of this class?` });
+      }
+      merged.set(key, line);
+    }
+  }
+  return [...merged.values()];
+}

@@ -38,6 +38,7 @@ export const command = defineCommand({
     shrunk: { type: 'flag', help: 'run the smallest plan of that seed that still fails' },
     solution: RUN_OPTIONS.solution,
     mutant: RUN_OPTIONS.mutant,
+    submission: RUN_OPTIONS.submission,
     from: { type: 'count', value: 'ms', min: 0, help: 'print from this virtual time on' },
     until: { type: 'count', value: 'ms', min: 0, help: 'print up to this virtual time' },
     node: { type: 'text', value: 'id', help: 'print only what concerns this node' },
@@ -80,7 +81,7 @@ export const command = defineCommand({
       if (run.shrunk && result.verdict === 'passed') ui.out(PASSES_NOW_MESSAGE);
       if (options.shrunk && run.shrunk === undefined)
         ui.out(result.verdict === 'passed' ? NO_FAILURE_MESSAGE : CANNOT_SHRINK_MESSAGE);
-      if (options.mutant === undefined && options.solution !== true)
+      if (options.mutant === undefined && options.submission === undefined && !options.solution)
         compareWithLastReplay(ui, run, trace);
       return result.verdict === 'passed' ? 0 : result.verdict === 'failed' ? 1 : 3;
     } catch (error) {

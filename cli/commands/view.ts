@@ -19,6 +19,7 @@ export const command = defineCommand({
     whole: { type: 'flag', help: 'the whole run, not the smallest plan that still fails' },
     solution: RUN_OPTIONS.solution,
     mutant: RUN_OPTIONS.mutant,
+    submission: RUN_OPTIONS.submission,
     out: { type: 'text', value: 'file', help: 'where to write the page (default: .lab/view/)' },
     open: { type: 'on', help: 'do not open a browser' },
   },

@@ -3,7 +3,7 @@
  * seed; and the full or shrunk plan.
  */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import {
@@ -44,6 +44,11 @@ export const RUN_OPTIONS = {
     help: 'the seed of the run (default: the one that failed last)',
   },
   solution: { type: 'flag', help: 'run the reference solution instead of your work' },
+  submission: {
+    type: 'text',
+    value: 'folder',
+    help: 'run the code in this folder instead of your work',
+  },
   mutant: {
     type: 'text',
     value: 'name',
@@ -78,7 +83,7 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const lab = requireSimulation(anyLab, () => notReplayableError(anyLab, scenarioId, choice.seed));
   const scenario = findSimulatedScenario(lab, scenarioId) as Scenario;
   const program = { ...(await chooseProgram(root, lab, choice)), ownScenarios };
-  const isReference = choice.mutant !== undefined || choice.solution === true;
+  const isOwnWork = choice.mutant === undefined && choice.submission === undefined && !choice.solution;
   const seed =
     choice.schedule?.seed ??
     choice.seed ??
@@ -90,12 +95,13 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const flags = [
     ...(choice.shrunk ? ['--shrunk'] : []),
     ...(choice.solution ? ['--solution'] : []),
+    ...(choice.submission === undefined ? [] : ['--submission', JSON.stringify(choice.submission)]),
     ...(choice.mutant === undefined ? [] : ['--mutant', choice.mutant]),
   ];
   const command = ['replay', slug, scenario.id, '--seed', options.seed, ...flags].join(' ');
   const saved =
     choice.schedule ??
-    (choice.shrunk && !isReference ? savedSchedule(root, slug, scenario.id) : undefined);
+    (choice.shrunk && isOwnWork ? savedSchedule(root, slug, scenario.id) : undefined);
   const shrunk =
     saved?.seed === options.seed
       ? {
@@ -112,18 +118,27 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
 export async function chooseProgram(
   root: string,
   lab: SimulatedLab,
-  choice: Pick<RunChoice, 'solution' | 'mutant'>,
+  choice: Pick<RunChoice, 'solution' | 'mutant' | 'submission'>,
 ): Promise<Omit<OpenOptions, 'debugging'>> {
   const { slug } = lab;
   const mutant =
     choice.mutant === undefined ? undefined : await mutantOf(findLab(slug), choice.mutant);
   const isReference = mutant !== undefined || choice.solution === true;
+  const otherFolder = isReference ? requireSolution(slug) : submissionFolder(lab, choice.submission);
   return {
     lab: slug,
-    submission: isReference ? requireSolution(slug) : startedFolder(root, lab),
-    uses: isReference ? referencesOf(lab) : rememberedReferences(root, lab),
+    submission: otherFolder ?? startedFolder(root, lab),
+    uses: otherFolder ? referencesOf(lab) : rememberedReferences(root, lab),
     ...(mutant === undefined ? {} : { edits: mutant.edit }),
   };
+}
+
+/** @throws {UsageError} if the folder of `--submission` does not hold this lab */
+function submissionFolder({ entry }: SimulatedLab, path: string | undefined): string | undefined {
+  if (path === undefined) return undefined;
+  if (existsSync(join(path, entry))) return resolve(path);
+  const what = `--submission ${JSON.stringify(path)} has no ${entry}`;
+  throw new UsageError({ what, todo: 'give the folder with the files of the lab' });
 }
 
 /**

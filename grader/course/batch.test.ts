@@ -2,7 +2,6 @@
 import {
   appendFileSync,
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -21,7 +20,8 @@ import type { Report } from '../results/report.ts';
 import { type GradingFailure, gradeBatch } from './batch.ts';
 import { compareResults, hasLosses } from './compare.ts';
 import { exportBatch } from './export.ts';
-import { applyLatePenalty } from './late.ts';
+import { applyLatePenalty, type LatePolicy } from './late.ts';
+import { markClass } from './marks.ts';
 import { describeMissingPoints } from './missing-points.ts';
 import { type ResultLine, ResultLog, readResults, resultsFile } from './results.ts';
 import { readRoster, shardOf } from './roster.ts';
@@ -33,9 +33,23 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(base, { recursive: true, force: true }));
 
-function rosterOf(csv: string) {
+async function rosterOf(csv: string) {
   writeFileSync(join(base, 'roster.csv'), csv);
-  return readRoster(join(base, 'roster.csv')).students;
+  return readRoster(join(base, 'roster.csv'));
+}
+
+/** Writes the files of a batch with these results. */
+async function exportClass(csv: string, results: readonly ResultLine[], late?: LatePolicy) {
+  const { students, table } = await rosterOf(csv);
+  const marked = markClass(students, results, late);
+  return exportBatch({
+    out: base,
+    columns: table.header,
+    marked,
+    detail: 'full',
+    command: 'lab',
+    version: '0.1.0',
+  });
 }
 
 test('shards are disjoint, and add up to all', () => {
@@ -113,6 +127,15 @@ describe('results', () => {
     const file = writeResults(lineOf('ada', report(0, 'failed')), lineOf('ada', report(10)));
     expect([...readResults(file).values()].map((line) => line.report?.earned)).toEqual([10]);
   });
+  test('a result and "nothing to grade" replace each other', () => {
+    const labsAfter = (line: ResultLine) =>
+      [...readResults(writeResults(line)).values()].map(({ lab }) => lab);
+    expect([lineOf('ada'), lineOf('ada', report(10)), lineOf('ada')].map(labsAfter)).toEqual([
+      ['-'],
+      ['raft'],
+      ['-'],
+    ]);
+  });
   test('a torn last line is dropped, and appending continues', () => {
     const file = writeResults(lineOf('ada', report(10)));
     appendFileSync(file, '{"version":1,"student":"b');
@@ -129,21 +152,20 @@ describe('results', () => {
 
 describe('a batch', () => {
   /**
-   * Grades `ada`, whose submission is rejected at once, and records whether a result was reused.
+   * Grades `ada`, whose submission does not build, and records whether a result was reused.
    */
   async function batchOf(
     isolation: 'home' | 'course' | 'official',
     getFailure?: () => GradingFailure,
   ) {
     mkdirSync(join(base, 'ada'), { recursive: true });
-    if (!existsSync(join(base, 'ada', 'server.ts'))) {
-      symlinkSync('/etc/hostname', join(base, 'ada', 'server.ts'));
-    }
+    writeFileSync(join(base, 'ada', 'server.ts'), 'export {');
     const lab = await loadLab('kv-server');
     const reused: boolean[] = [];
     const results = await gradeBatch({
-      students: rosterOf('student\nada\n'),
-      submissionsOf: async ({ folder }) => getFailure?.() ?? [{ lab, folder, references: {} }],
+      students: (await rosterOf('student\nada\n')).students,
+      submissionsOf: async () =>
+        getFailure?.() ?? [{ lab, folder: join(base, 'ada'), references: {} }],
       out: base,
       seeds: { mode: 'grade' },
       conditions: { grader: '1', seeds: 'grade' },
@@ -198,35 +220,34 @@ test('a result without points always has a reason', () => {
   ).toEqual(['B1 failed: Leader completeness', 'a.ts:1:2: no "}"', 'nothing there; x', '']);
 });
 
-test('grades, scenarios, pages and an index, with the columns of the roster', () => {
-  const students = rosterOf('student,section,submitted_at\nada,=1,2026-12-02T13:00:00Z\nbob,2,\n');
+test('grades, scenarios, pages and an index, with the columns of the roster', async () => {
+  const csv = 'student,section,submitted_at\nada,=1,2026-12-02T13:00:00Z\nbob,2,\n';
   const results = [lineOf('ada', report(10)), lineOf('bob')];
   const late = { due: '2026-12-01T12:00:00Z', graceHours: 0, percentPerDay: 10, percentMax: 50 };
-  const exportOptions = { detail: 'full', command: 'lab', version: '0.1.0' } as const;
-  const grades = exportBatch({ out: base, students, results, late, ...exportOptions });
+  const { grades } = await exportClass(csv, results, late);
   expect(readFileSync(grades, 'utf8')).toMatchInlineSnapshot(`
-    "student,section,submitted_at,lab,earned,points,verdict,days_late,percent_taken,final,files,trouble
-    ada,'=1,2026-12-02T13:00:00Z,raft,10,10,passed,2,20,8,f00,
-    bob,2,,,0,0,not graded,0,0,0,f00,nothing there; x
+    "student,section,submitted_at,lab,earned,points,verdict,days_late,percent_taken,final,files,trouble,notes
+    ada,'=1,2026-12-02T13:00:00Z,raft,10,10,passed,2,20,8,f00,,2 days late: 20 % off the 10 points earned.
+    bob,2,,,0,0,not graded,,,,f00,nothing there; x,
     "
   `);
   expect(readFileSync(join(base, 'scenarios.csv'), 'utf8')).toContain(
     'raft,B1,an entry is committed,10,1,1,100%',
   );
-  expect(readFileSync(join(base, 'students/ada/raft.html'), 'utf8')).toContain('10/10 points');
+  expect(readFileSync(join(base, 'students/ada/raft.html'), 'utf8')).toContain(
+    '<h1>ada: 8/10 points',
+  );
   expect(readFileSync(join(base, 'index.html'), 'utf8')).toContain('href="students/ada/raft.html"');
 });
 
-test('a table has a byte-order mark for Excel only if it is not pure ASCII', () => {
-  const exportedCsv = (name: string) => {
-    const students = rosterOf(`student,full\nada,${name}\n`);
-    const exportOptions = { detail: 'full', command: 'lab', version: '0.1.0' } as const;
-    const grades = exportBatch({ out: base, students, results: [lineOf('ada')], ...exportOptions });
+test('a table has a byte-order mark for Excel only if it is not pure ASCII', async () => {
+  const exportedCsv = async (name: string) => {
+    const { grades } = await exportClass(`student,full\nada,${name}\n`, [lineOf('ada')]);
     return readFileSync(grades);
   };
-  expect(exportedCsv('Müller').subarray(0, 3)).toEqual(Buffer.from([0xef, 0xbb, 0xbf]));
-  expect(exportedCsv('Miller').subarray(0, 7).toString()).toBe('student');
-  const [row] = parseCsv(exportedCsv('Müller'), { bom: true, columns: true }) as unknown[];
+  expect((await exportedCsv('Müller')).subarray(0, 3)).toEqual(Buffer.from([0xef, 0xbb, 0xbf]));
+  expect((await exportedCsv('Miller')).subarray(0, 7).toString()).toBe('student');
+  const [row] = parseCsv(await exportedCsv('Müller'), { bom: true, columns: true }) as unknown[];
   expect(row).toMatchObject({ student: 'ada', full: 'Müller' });
 });
 
@@ -254,8 +275,8 @@ describe('for tools that look for similarity', () => {
     }
     symlinkSync('/etc/passwd', join(base, 'class', 'bob', 'link.ts'));
     const lab = await loadLab('kv-server');
-    const submissions = readRoster(join(base, 'class')).students.map((student) => {
-      return { student, lab, folder: student.folder };
+    const submissions = (await readRoster(join(base, 'class'))).students.map((student) => {
+      return { student, lab, folder: join(base, 'class', student.name) };
     });
     const [written] = await exportForTool(tool, submissions, base);
     const files = readdirSync(join(base, 'kv-server'), { recursive: true, encoding: 'utf8' });

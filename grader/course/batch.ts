@@ -4,13 +4,20 @@
  */
 
 import { availableParallelism } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
 import { problemReport } from '../grading/assemble.ts';
 import { grade } from '../grading/grade.ts';
 import type { GradeOptions } from '../grading/options.ts';
 import type { Lab } from '../lab/lab.ts';
 import { ISOLATIONS } from '../os/isolation.ts';
-import type { Report } from '../results/report.ts';
-import { withSubmissionCopy } from '../submission/copy.ts';
+import { withNotes } from '../report/formats/format.ts';
+
+import { type SubmissionCopy, withSubmissionCopy } from '../submission/copy.ts';
+import type { Submission } from '../submission/find.ts';
+import type { MistakenSubmission } from '../submission/mistakes.ts';
+import { withTempFolder } from '../submission/temp-folder.ts';
+import { keepGradedFiles } from './graded-files.ts';
+import { hasUndecided } from './marks.ts';
 import {
   type Conditions,
   type FailureCause,
@@ -24,12 +31,9 @@ import {
 } from './results.ts';
 import type { Student } from './student.ts';
 
-export interface SubmissionToGrade {
-  readonly lab: Lab;
-  readonly folder: string;
-  /** Folders that stand in for labs that this one is built on. */
-  readonly references: Readonly<Record<string, string>>;
-}
+export type SubmissionToGrade =
+  /** `references` are folders that stand in for labs that this one is built on. */
+  (Submission & { readonly references: Readonly<Record<string, string>> }) | MistakenSubmission;
 
 /** Why none of a student's work can be graded. Both fields are stored in the result line. */
 export interface GradingFailure {
@@ -41,21 +45,22 @@ export interface GradingFailure {
 export interface RegradeOptions {
   /** Regrade submissions that lost points. */
   readonly failed: boolean;
-  /** Regrade submissions with an undecided verdict. */
+  /** Regrade submissions with an undecided scenario. */
   readonly undecided: boolean;
   readonly students: readonly string[];
 }
 
 export interface BatchOptions {
   readonly students: readonly Student[];
-  /** Finds a student's submissions. */
+  /** Finds a student's submissions. It may unpack them into the empty folder `scratch`. */
   readonly submissionsOf: (
     student: Student,
+    scratch: string,
   ) => Promise<readonly SubmissionToGrade[] | GradingFailure>;
   readonly out: string;
   readonly seeds: GradeOptions['seeds'];
   /** The conditions that the results depend on, besides the files. */
-  readonly conditions: Omit<Conditions, 'files' | 'isolation'>;
+  readonly conditions: Pick<Conditions, 'grader' | 'seeds'>;
   readonly redo: RegradeOptions;
   readonly isolation: NonNullable<GradeOptions['isolation']>;
   /** How many submissions are graded in parallel. @default one per core */
@@ -73,7 +78,7 @@ export async function gradeBatch(options: BatchOptions): Promise<readonly Result
     for (;;) {
       const student = waiting.shift();
       if (student === undefined || options.signal?.aborted) return;
-      await batch.gradeStudent(student);
+      await withTempFolder((scratch) => batch.gradeStudent(student, scratch));
     }
   };
   try {
@@ -93,6 +98,11 @@ const graderFaultOf = ({ message }: Error): GradingFailure => ({
   trouble: message,
 });
 
+type Outcome = Pick<ResultLine, 'lab' | 'trouble' | 'cause' | 'report' | 'leftOut'> & {
+  readonly conditions?: Conditions;
+  readonly isReused?: boolean;
+};
+
 class Batch {
   readonly results: ResultLine[] = [];
   readonly #options: BatchOptions;
@@ -110,89 +120,83 @@ class Batch {
     this.#log.close();
   }
 
-  async gradeStudent(student: Student): Promise<void> {
-    const submitted = await this.#options.submissionsOf(student).catch(graderFaultOf);
-    if ('trouble' in submitted) {
-      this.#record({ student, lab: NO_LAB, files: '', ...submitted });
-      return;
-    }
-    for (const submission of submitted) await this.#gradeOne(student, submission);
-  }
-
-  async #gradeOne(student: Student, { lab, folder, references }: SubmissionToGrade): Promise<void> {
-    const { seeds, isolation, signal } = this.#options;
-    try {
-      await withSubmissionCopy(lab, folder, references, async (copy) => {
-        const { folder: submission, uses, problems, hash: files } = copy;
-        const previous = this.#previous.get(keyOf({ student: student.name, lab: lab.slug }));
-        if (previous !== undefined && this.#canReuse(previous, files)) {
-          this.#publish(previous, true);
-          return;
-        }
-        const report =
-          problems.length > 0
-            ? problemReport(lab, problems)
-            : await grade({
-                lab: lab.slug,
-                submission,
-                seeds,
-                uses,
-                isolation,
-                jobs: 1,
-                signal,
-              });
-        const names = copy.leftOut.slice(0, LEFT_OUT_MAX).map(({ name }) => name);
-        const leftOut = names.length > 0 ? { leftOut: names } : {};
-        this.#record({ student, lab: lab.slug, files, report, ...leftOut });
-      });
-    } catch (error) {
-      if (signal?.aborted) return;
-      this.#record({ student, lab: lab.slug, files: '', ...graderFaultOf(error as Error) });
+  async gradeStudent(student: Student, scratch: string): Promise<void> {
+    const submitted = await this.#options.submissionsOf(student, scratch).catch(graderFaultOf);
+    if ('trouble' in submitted) return this.#record(student, { lab: NO_LAB, ...submitted });
+    for (const submission of submitted) {
+      const outcome = await this.#gradeOne(student, submission).catch(graderFaultOf);
+      if ('trouble' in outcome && this.#options.signal?.aborted) return;
+      this.#record(student, { lab: submission.lab.slug, ...outcome });
     }
   }
 
-  #canReuse(previous: ResultLine, files: string): boolean {
-    const { conditions, redo } = this.#options;
-    const { report } = previous;
-    if (report === undefined || redo.students.includes(previous.student)) return false;
+  async #gradeOne(student: Student, submission: SubmissionToGrade): Promise<Omit<Outcome, 'lab'>> {
+    const { lab, notes = [] } = submission;
+    if ('mistake' in submission) {
+      return { report: withNotes(problemReport(lab, [submission.mistake]), notes) };
+    }
+    const { folder, references } = submission;
+    return withSubmissionCopy(lab, folder, references, async (copy) => {
+      const { report, ...rest } = await this.#gradeCopy(
+        student,
+        lab,
+        copy,
+        Object.keys(references),
+      );
+      keepGradedFiles(this.#options.out, { student: student.name, lab, copy, report });
+      const leftOut = copy.leftOut.slice(0, LEFT_OUT_MAX).map(({ name }) => name);
+      return {
+        ...rest,
+        report: withNotes(report, [...notes, ...copy.notes]),
+        ...(leftOut.length > 0 ? { leftOut } : {}),
+      };
+    });
+  }
+
+  async #gradeCopy(student: Student, lab: Lab, copy: SubmissionCopy, references: string[]) {
+    const { seeds, isolation } = this.#options;
+    // A grading leaves a listener on its signal, and Node warns of a leak from the eleventh on.
+    const signal = this.#options.signal && AbortSignal.any([this.#options.signal]);
+    const conditions: Conditions = {
+      ...this.#conditionsFor(copy.hash),
+      ...(references.length > 0 ? { references: references.toSorted() } : {}),
+    };
+    if (copy.problems.length > 0) return { conditions, report: problemReport(lab, copy.problems) };
+    const previous = this.#previous.get(keyOf({ student: student.name, lab: lab.slug }));
+    if (previous?.report && this.#canReuse(previous, conditions)) {
+      return { conditions: previous.conditions, report: previous.report, isReused: true };
+    }
+    const request = { lab: lab.slug, submission: copy.folder, uses: copy.uses, jobs: 1 };
+    return { conditions, report: await grade({ ...request, seeds, isolation, signal }) };
+  }
+
+  #conditionsFor(files: string): Conditions {
+    return { files, ...this.#options.conditions, isolation: this.#options.isolation };
+  }
+
+  #canReuse({ student, report, conditions: old }: ResultLine, now: Conditions): boolean {
+    const { redo } = this.#options;
+    if (report === undefined || redo.students.includes(student)) return false;
     if (redo.failed && report.earned < report.points) return false;
-    if (redo.undecided && report.verdict === 'undecided') return false;
-    const { grader, seeds } = conditions;
-    const oldConditions = previous.conditions;
+    if (redo.undecided && hasUndecided(report)) return false;
     // A result from a stricter isolation level is valid under this one.
-    const levelOf = (isolation: Conditions['isolation'] = 'home') => ISOLATIONS.indexOf(isolation);
-    const isStrictEnough = levelOf(oldConditions.isolation) >= levelOf(this.#options.isolation);
+    const levelOf = ({ isolation = 'home' }: Conditions) => ISOLATIONS.indexOf(isolation);
     return (
-      isStrictEnough &&
-      oldConditions.files === files &&
-      oldConditions.grader === grader &&
-      oldConditions.seeds === seeds
+      levelOf(old) >= levelOf(now) && isDeepStrictEqual({ ...old, isolation: now.isolation }, now)
     );
   }
 
-  #record(result: {
-    student: Student;
-    lab: string;
-    files: string;
-    trouble?: string;
-    cause?: FailureCause;
-    report?: Report;
-    leftOut?: string[];
-  }) {
-    const { student, files, lab, ...rest } = result;
-    const { conditions, isolation } = this.#options;
+  #record({ name, platformTime, isMarkedLate }: Student, outcome: Outcome): void {
+    const { conditions = this.#conditionsFor(''), isReused = false, ...rest } = outcome;
     const line: ResultLine = {
       version: 1,
-      student: student.name,
-      lab,
-      conditions: { files, ...conditions, isolation },
+      student: name,
+      conditions,
       ...rest,
+      ...(platformTime ? { platformTime } : {}),
+      ...(isMarkedLate ? { isMarkedLate } : {}),
     };
-    this.#log.append(line);
-    this.#publish(line, false);
-  }
-
-  #publish(line: ResultLine, isReused: boolean): void {
+    if (!isDeepStrictEqual(line, this.#previous.get(keyOf(line)))) this.#log.append(line);
     this.results.push(line);
     this.#options.onResult?.(line, isReused);
   }

@@ -13,6 +13,8 @@ export type ColumnRole =
   | 'first'
   | 'last'
   | 'submission'
+  | 'repository'
+  | 'group'
   | 'dir'
   | 'submittedAt'
   | 'extensionDays';
@@ -42,23 +44,27 @@ const HEADER_NAMES: Readonly<Record<ColumnRole, string>> = {
   email:
     'email, e mail, mail, email address, e mail address, e mail adresse, mailadresse, adresse de courriel, ' +
     'adresse e mail, direccion de correo, correo electronico, indirizzo email, endereco de email, e mailadres',
-  identifier: 'identifier',
+  identifier: 'identifier, roster identifier, identifiant, identificador, identificativo',
   first: 'first name, firstname, given name, vorname, prenom, nombre, nome, voornaam',
   last:
     'last name, lastname, surname, family name, nachname, familienname, nom, apellido s, apellidos, cognome, ' +
     'sobrenome, achternaam',
   submission: 'submission id',
+  repository: 'student repository name',
+  group: 'group, group name, team, gruppe, groupe, grupo, gruppo, groep',
   dir: 'dir, directory, folder, ordner, verzeichnis',
   submittedAt:
-    'submitted at, submitted on, submission time, submission date, last modified submission, handed in at, ' +
+    'submitted at, submitted on, submission time, submission date, submission timestamp, last modified submission, handed in at, ' +
     'abgegeben am, abgabezeit, zuletzt geandert abgabe, derniere modification travail remis, ' +
-    'ultima modificacion entrega',
+    'ultima modificacion entrega, ultima modifica consegna',
   extensionDays:
     'extension days, extra days, days of extension, verlangerung tage, verlangerungstage',
 };
 
 const NOT_IDENTIFYING: readonly ColumnRole[] = [
   'submission',
+  'repository',
+  'group',
   'dir',
   'submittedAt',
   'extensionDays',
@@ -73,7 +79,7 @@ const MEANINGS: ReadonlyMap<string, ColumnMeaning> = new Map(
 );
 
 /** Normalises a header, so that `Submitted_At`, `submittedAt` and `SUBMITTED AT` are equal. */
-function normalizeHeader(header: string): string {
+export function normalizeHeader(header: string): string {
   return header
     .replace(/(\p{Ll})(\p{Lu})/gu, '$1 $2')
     .normalize('NFKD')
@@ -95,20 +101,3 @@ export function meaningOf(header: string): ColumnMeaning | undefined {
 /** The normalised name of the assignment that a column is about; undefined for a general column. */
 export const assignmentOf = (header: string): string | undefined =>
   ASSIGNMENT_TIME.exec(normalizeHeader(header))?.[1];
-
-export const CANVAS = 'a Canvas gradebook';
-
-/** Names the platform that exported the file, judging by columns that only it writes. */
-export function platformOf(header: readonly string[]): string | undefined {
-  const normalized = new Set(header.map(normalizeHeader));
-  const has = (...names: string[]) => names.every((word) => normalized.has(word));
-  const isCanvas = ['sis login id', 'sis user id', 'current score'].some((word) =>
-    normalized.has(word),
-  );
-  if (isCanvas && has('student', 'id')) return CANVAS;
-  if (has('sid', 'email')) return 'a Gradescope export';
-  if (has('identifier', 'last modified submission')) return 'a Moodle grading worksheet';
-  if (has('id number', 'email address')) return 'a Moodle export';
-  if (has('identifier', 'github username')) return 'a GitHub Classroom roster';
-  return undefined;
-}

@@ -16,13 +16,17 @@ const base = mkdtempSync(join(tmpdir(), 'roster-'));
 afterAll(() => rmSync(base, { recursive: true }));
 
 /** The fields that decide each student's points, or the RosterError. Other errors fail the test. */
-function read(contents: string | Uint8Array): string[] | RosterError {
+async function read(contents: string | Uint8Array): Promise<string[] | RosterError> {
   const file = join(base, 'roster.csv');
   writeFileSync(file, contents);
   try {
-    const { students } = readRoster(file, { timezone: 'Europe/Berlin', due: '2026-12-01 23:59' });
+    const { students } = await readRoster(file, {
+      timezone: 'Europe/Berlin',
+      due: '2026-12-01 23:59',
+    });
     return students.map(
-      (student) => `${student.folder} ${student.submittedAt} ${student.extensionDays}`,
+      (student) =>
+        `${JSON.stringify(student.handIn)} ${student.submittedAt} ${student.extensionDays}`,
     );
   } catch (error) {
     if (error instanceof RosterError) return error;
@@ -40,30 +44,35 @@ describe.each([
   const around = (row: string) => [header, rowOf('ada'), row, rowOf('cem'), ''].join('\n');
   const row = rowOf('bob');
 
-  test('damage to one row loses nobody, and changes nothing for the others', () => {
-    const others = read(around('')) as string[];
+  test('damage to one row loses nobody, and changes nothing for the others', async () => {
+    const others = (await read(around(''))) as string[];
     expect(others).toHaveLength(2);
     const noise = fc.string({ unit: fc.constantFrom(...'",;\t|\n\r\0 -+:./0139Té'), maxLength: 2 });
-    const property = fc.property(fc.nat(row.length), fc.nat(2), noise, (at, cut, text) => {
-      const students = read(around(row.slice(0, at) + text + row.slice(at + cut)));
-      if (students instanceof RosterError) {
-        expect(students.message).toMatch(/line [345]|not a text file/);
-        return;
-      }
-      expect(students).toEqual(expect.arrayContaining(others));
-      expect(students.length).toBeGreaterThan(others.length);
-    });
-    fc.assert(property, RUNS);
+    const property = fc.asyncProperty(
+      fc.nat(row.length),
+      fc.nat(2),
+      noise,
+      async (at, cut, text) => {
+        const students = await read(around(row.slice(0, at) + text + row.slice(at + cut)));
+        if (students instanceof RosterError) {
+          expect(students.message).toMatch(/line [345]|not a text file/);
+          return;
+        }
+        expect(students).toEqual(expect.arrayContaining(others));
+        expect(students.length).toBeGreaterThan(others.length);
+      },
+    );
+    await fc.assert(property, RUNS);
   });
 
-  test('any bytes in any place are read or refused', () => {
+  test('any bytes in any place are read or refused', async () => {
     const whole = Buffer.from(around(row));
     const offset = fc.nat(whole.length);
-    const property = fc.property(offset, fc.uint8Array(), offset, (to, bytes, from) => {
-      expect(read(Buffer.concat([whole.subarray(0, to), bytes, whole.subarray(from)]))).not.toEqual(
-        [],
-      );
+    const property = fc.asyncProperty(offset, fc.uint8Array(), offset, async (to, bytes, from) => {
+      expect(
+        await read(Buffer.concat([whole.subarray(0, to), bytes, whole.subarray(from)])),
+      ).not.toEqual([]);
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 });

@@ -115,7 +115,7 @@ export class TimeColumn {
   check(
     submissions: readonly {
       readonly name: string;
-      readonly time?: TimeCell;
+      readonly time?: TimeCell | undefined;
       readonly extensionDays: number;
     }[],
     due: Deadline,

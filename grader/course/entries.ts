@@ -1,9 +1,10 @@
 /**
  * Extracts the students from a table: which rows are students, what identifies them, their data.
  */
-import { assignmentOf, CANVAS, type ColumnRole, meaningOf, platformOf } from './columns.ts';
+import { assignmentOf, type ColumnRole, meaningOf, normalizeHeader } from './columns.ts';
 import { parseTimeCell, type TimeCell } from './deadline.ts';
-import type { Id, StudentKeys } from './folders.ts';
+import { foldCase, type Id, lettersOf, type StudentKeys } from './keys.ts';
+import type { RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
 import type { Table, TableRow } from './table.ts';
 import { readTime } from './times.ts';
@@ -12,10 +13,11 @@ export interface RosterEntry {
   readonly line: number;
   /** Unique, and safe as a file name. */
   readonly name: string;
+  readonly fullName: string;
   /** The folder as typed, relative to the roster; '' if it has to be searched for. */
   readonly dir: string;
   readonly extensionDays: number;
-  readonly time?: TimeCell;
+  readonly time?: TimeCell | undefined;
   readonly keys: StudentKeys;
   readonly columns: Readonly<Record<string, string>>;
 }
@@ -63,8 +65,8 @@ export function checkName(name: string, where: string): void {
 }
 
 /** @throws {RosterError} */
-export function entriesOf(table: Table, lab?: string): RosterEntries {
-  const columns = new RosterColumns(table.header, lab);
+export function entriesOf(table: Table, kind?: RosterKind, lab?: string): RosterEntries {
+  const columns = new RosterColumns(table.header, kind, lab);
   const { rows, leftOut } = studentRowsIn(table, columns);
   const identifiers = identifyingRolesOf(rows, columns);
   const entries = rows.map((row) => entryOf(row, identifiers, columns));
@@ -92,13 +94,19 @@ function timeLikeColumnsIn({ header, rows }: Table): string[] {
 /** Looks up the cells of a row by role. */
 class RosterColumns {
   readonly header: readonly string[];
+  readonly kind: RosterKind | undefined;
+  /** The position of the GitHub login, or -1. */
+  readonly githubIndex: number;
   readonly ambiguousTimeColumns: readonly string[];
   readonly #indices = new Map<ColumnRole, number[]>();
 
-  constructor(header: readonly string[], lab?: string) {
+  constructor(header: readonly string[], kind?: RosterKind, lab?: string) {
     this.header = header;
+    this.kind = kind;
+    this.githubIndex = header.map(normalizeHeader).indexOf('github username');
     for (const [i, name] of header.entries()) {
-      const role = meaningOf(name)?.role;
+      // In some languages, a worksheet calls its participants' column `ID`.
+      const role = name === kind?.participant ? 'identifier' : meaningOf(name)?.role;
       if (role !== undefined) this.#indices.set(role, [...this.#indicesOf(role), i]);
     }
     // In German rosters, `Name` next to `Vorname` means the surname.
@@ -153,8 +161,8 @@ function timeColumnsFor(
 const TOTAL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i;
 
 /** Drops rows that are not students: maximum points, a platform's test student, a final total. */
-function studentRowsIn({ header, rows }: Table, columns: RosterColumns) {
-  const isCanvas = platformOf(header) === CANVAS;
+function studentRowsIn({ rows }: Table, columns: RosterColumns) {
+  const isCanvas = columns.kind?.platform === 'canvas';
   const leftOut: { line: number; why: string }[] = [];
   const studentRows = rows.filter((row) => {
     const { line, cells } = row;
@@ -165,7 +173,7 @@ function studentRowsIn({ header, rows }: Table, columns: RosterColumns) {
       leftOut.push({ line, why: `“${first}” is no student` });
       return false;
     }
-    if (isCanvas && columns.get(row, 'student') === 'Student, Test') {
+    if (isCanvas && /^(Student, Test|Test Student)$/.test(fullNameOf(row, columns))) {
       leftOut.push({ line, why: 'the test student of Canvas' });
       return false;
     }
@@ -250,12 +258,20 @@ function entryOf(
   return {
     line,
     name,
+    fullName: fullNameOf(row, columns),
     dir: get('dir'),
     extensionDays: Number(days),
     ...(submittedAt ? { time: parseTimeCell(`line ${line}: ${header}`, submittedAt) } : {}),
     keys: studentKeysOf(name, row, columns),
     columns: Object.fromEntries(columns.header.map((key, i) => [key, cells[i] ?? ''])),
   };
+}
+
+function fullNameOf(row: TableRow, columns: RosterColumns): string {
+  const get = (role: ColumnRole) => columns.get(row, role);
+  const inParts = [get('first'), get('last')].filter(Boolean).join(' ');
+  // Canvas has the personal name in the column `Student`.
+  return inParts || get('name') || (LOGIN_PATTERN.test(get('student')) ? '' : get('student'));
 }
 
 function studentKeysOf(name: string, row: TableRow, columns: RosterColumns): StudentKeys {
@@ -265,13 +281,20 @@ function studentKeysOf(name: string, row: TableRow, columns: RosterColumns): Stu
     const number = /\d+$/.exec(text)?.[0];
     return number === undefined ? [] : [`${kind}:${number}`];
   };
+  const login = row.cells[columns.githubIndex];
+  const group = lettersOf(get('group'));
   return {
     name,
+    platform: columns.kind?.platform,
+    // The ids of teams come first, so that all members claim their hand-in by the same one.
     ids: [
+      ...platformIds('submission', get('submission')),
+      ...columns.all(row, ['repository']).map((id): Id => `repository:${id}`),
+      ...(group ? [`group:${group}` as const] : []),
+      ...(login ? [`github:${foldCase(login)}` as const] : []),
       ...own.map((id): Id => `own:${id}`),
       ...platformIds('moodle', get('identifier')),
       ...platformIds('canvas', get('id')),
-      ...platformIds('submission', get('submission')),
     ],
     aliases: [
       ...columns.all(row, ['student', 'name']).flatMap(inBothOrders),

@@ -32,7 +32,7 @@ export function applyLatePenalty(
   }
   const times = { submittedMs: Date.parse(submittedAt), dueMs: Date.parse(policy.due) };
   const days = daysLate({ ...times, extensionDays, graceHours: policy.graceHours });
-  const percentTaken = Math.min(policy.percentMax, days * policy.percentPerDay);
+  const percentTaken = Math.min(100, policy.percentMax, days * policy.percentPerDay);
   const points = Math.round(earned * (100 - percentTaken)) / 100;
   return { daysLate: days, percentTaken, points };
 }

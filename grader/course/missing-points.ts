@@ -1,17 +1,17 @@
-/** Explains to the instructor, in one line, why a student has no points or an undecided result. */
-import { withDetail } from '../report/detail.ts';
+/** Explains to the instructor, in one line, why a student lacks points or has no mark. */
+import { resultWithDetail } from '../report/detail.ts';
 import type { Report } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
+import { abbreviateList } from '../submission/abbreviate.ts';
+import { scenariosIn } from './marks.ts';
 import type { ResultLine } from './results.ts';
 
-/** Returns '' if there is nothing to explain: the submission was graded and earned points. */
+/** Returns '' if there is nothing to explain: the submission has earned all points. */
 export function describeMissingPoints({ report, trouble }: ResultLine): string {
   if (report === undefined) return flattenUsageMessage(trouble ?? 'not graded');
   const [problem] = report.problems;
-  if (problem) return sanitizeLine(`${problem.where}: ${problem.text}`);
-  return report.earned === 0 || report.verdict === 'undecided'
-    ? sanitizeLine(describeFirstFailure(report))
-    : '';
+  if (problem) return sanitizeLine([problem.where, problem.text].filter(Boolean).join(': '));
+  return report.verdict === 'passed' ? '' : sanitizeLine(describeFailures(report));
 }
 
 /**
@@ -26,13 +26,17 @@ export function flattenUsageMessage(message: string): string {
   return sanitizeLine(`${what}${advice}${allowed === undefined ? '' : `: ${allowed}`}`, 240);
 }
 
-/** Describes the first scenario that did not pass, without revealing hidden seeds. */
-function describeFirstFailure(report: Report): string {
-  const results = withDetail(report, 'rule').parts.flatMap(({ scenarios }) => scenarios);
-  const wantedVerdict = report.verdict === 'undecided' ? 'undecided' : 'failed';
-  const firstUnpassed = results.find(({ verdict }) => verdict === wantedVerdict);
-  if (firstUnpassed === undefined) return 'nothing was run';
-  if (wantedVerdict === 'undecided')
-    return `${firstUnpassed.id} could not be decided, through no fault of the student`;
-  return `${firstUnpassed.id} failed: ${firstUnpassed.withheld?.rule ?? firstUnpassed.withheld?.kind ?? firstUnpassed.title}`;
+/** Names the scenarios that did not pass and the first broken rule, but no hidden seed. */
+function describeFailures(report: Report): string {
+  const withVerdict = (wanted: string) =>
+    scenariosIn(report).filter(({ verdict }) => verdict === wanted);
+  const idsOf = (results: readonly { id: string }[]) => abbreviateList(results.map(({ id }) => id));
+  const [undecided, failed] = [withVerdict('undecided'), withVerdict('failed')];
+  if (undecided.length > 0) {
+    return `${idsOf(undecided)} could not be decided, through no fault of the student`;
+  }
+  const [first] = failed;
+  if (first === undefined) return 'questions of lab explain are open or wrong';
+  const { withheld, title } = resultWithDetail(first, 'rule');
+  return `${idsOf(failed)} failed: ${withheld?.rule ?? withheld?.kind ?? title}`;
 }

@@ -26,6 +26,8 @@ const conditions = z.strictObject({
   seeds: z.string(),
   /** Lines written by earlier versions lack this field, and count as the lowest level. */
   isolation: z.enum(ISOLATIONS).optional(),
+  /** The labs whose reference solutions stood in for the student's. */
+  references: z.array(z.string()).optional(),
 });
 /**
  * Why there is no report. `absent`: nothing was submitted. `submission`: the submission could not
@@ -42,6 +44,9 @@ const line = z.strictObject({
   cause: cause.optional(),
   /** The names of the first few submitted files that no lab can use. */
   leftOut: z.array(z.string()).optional(),
+  /** What the download said about the hand-in, since `lab merge` has no download. */
+  platformTime: z.string().optional(),
+  isMarkedLate: z.literal(true).optional(),
   report: reportSchema.optional(),
 });
 
@@ -58,17 +63,26 @@ export const resultsFile = (out: string) => join(out, 'results.jsonl');
 
 /** Reads the results, keyed by student and lab. @throws {Error} naming a corrupt line */
 export function readResults(file: string): Map<string, ResultLine> {
-  const results = new Map<string, ResultLine>();
-  if (!existsSync(file)) return results;
+  if (!existsSync(file)) return new Map();
+  const byStudent = new Map<string, ResultLine[]>();
+  const add = (result: ResultLine) => {
+    // "Nothing to grade" is about all labs, so it replaces their results and any result replaces it.
+    const isCurrent = ({ lab }: ResultLine) =>
+      ![lab, result.lab].includes(NO_LAB) && lab !== result.lab;
+    byStudent.set(result.student, [
+      ...(byStudent.get(result.student) ?? []).filter(isCurrent),
+      result,
+    ]);
+  };
   const lines = readFileSync(file, 'utf8').split('\n');
   for (const [i, text] of lines.entries()) {
-    if (text === '') continue;
+    if (text.trim() === '') continue;
     const parsed = line.safeParse(tryParseJson(text));
-    if (parsed.success) results.set(keyOf(parsed.data), parsed.data);
+    if (parsed.success) add(parsed.data);
     // A crash can tear only the last line. Any other bad line means that the file was edited.
     else if (i < lines.length - 1) throw new Error(`line ${i + 1} of ${file} is not a result`);
   }
-  return results;
+  return new Map([...byStudent.values()].flat().map((result) => [keyOf(result), result]));
 }
 
 export const keyOf = ({ student, lab }: Pick<ResultLine, 'student' | 'lab'>) =>

@@ -1,13 +1,13 @@
 /** Summarises how a roster was read, so that the instructor can check it before grading. */
 
 import { relative } from 'node:path';
-import { platformOf } from './columns.ts';
 import type { Deadline } from './deadline.ts';
 import type { DecodedText } from './decode.ts';
 import type { RosterEntries } from './entries.ts';
-import type { FolderMatches } from './folders.ts';
 import { daysLate } from './late.ts';
-import type { Student } from './student.ts';
+import type { Location } from './locate.ts';
+import type { RosterKind } from './platforms.ts';
+import type { HandIn, Student } from './student.ts';
 import { separatorName, type Table } from './table.ts';
 
 /** A label and its text, such as `['Times', '02.12.2026 00:30 is 2 December 2026, 00:30']`. */
@@ -29,17 +29,19 @@ export function describeFile(
   name: string,
   {
     table,
+    kind,
     decoded,
     found,
     students,
   }: {
     readonly table: Table;
+    readonly kind: RosterKind | undefined;
     readonly decoded: DecodedText;
     readonly found: RosterEntries;
     readonly students: number;
   },
 ): readonly SummaryLine[] {
-  const platform = platformOf(table.header);
+  const platform = kind?.description;
   const { encoding, ambiguousWord } = decoded;
   const guess = ambiguousWord
     ? ` – a guess: if "${ambiguousWord}" is wrong, give the right one with --encoding`
@@ -83,32 +85,38 @@ export function describeDeadline(
       ? `nobody counts as late, as there is no time of any hand-in${hint}`
       : `${late.length} of ${withSubmissionTime.length} handed in late${late.length > 0 ? `: ${abbreviateList(late.map(({ name }) => name))}` : ''}`;
   const grace = graceHours > 0 ? `, and ${graceHours} hours of grace` : '';
-  return [['Deadline', `${deadline.times.description}${grace}; ${latenessText}`]];
+  const withoutTime = students.filter(
+    ({ handIn, submittedAt }) => handIn.type !== 'none' && submittedAt === undefined,
+  );
+  const names = abbreviateList(withoutTime.map(({ name }) => name));
+  return withoutEmpty([
+    ['Deadline', `${deadline.times.description}${grace}; ${latenessText}`],
+    ['No time', names && withSubmissionTime.length > 0 ? `${names}: counted as on time` : ''],
+  ]);
 }
 
-/** Describes where the folders are, which students have none, and which folders match nobody. */
-export function describeFolders(
+/** Describes where the hand-ins are, which students have none, and which match nobody. */
+export function describeHandIns(
   students: readonly Student[],
-  matches: FolderMatches,
+  location: Location | undefined,
   from: string,
 ): readonly SummaryLine[] {
-  const withoutExplicitFolder = students.filter(({ isFolderExplicit }) => !isFolderExplicit);
-  const withoutFolder = withoutExplicitFolder.filter(
-    ({ name, unclear }) => !matches.folders.has(name) && !unclear,
+  if (location === undefined) return [['Folders', 'those that the roster names']];
+  if (location.type !== 'found') return [];
+  const { place, twins } = location;
+  const searched = students.filter(({ handIn }) => handIn.type !== 'named');
+  const namesWith = (...types: HandIn['type'][]) =>
+    searched.filter(({ handIn }) => types.includes(handIn.type)).map(({ name }) => name);
+  const unclear = searched.flatMap(({ name, handIn }) =>
+    handIn.type === 'unclear' ? `${name}: ${handIn.why}` : [],
   );
-  const unclear = withoutExplicitFolder.flatMap((item) =>
-    item.unclear ? `${item.name}: ${item.unclear}` : [],
-  );
-  const base = relative(from, matches.base) || 'the folder of the roster';
+  const base = relative(from, place.path) || 'the folder of the roster';
+  const count = `${namesWith('folder', 'files').length} of ${searched.length}`;
   return withoutEmpty([
-    [
-      'Folders',
-      withoutExplicitFolder.length === 0
-        ? 'those that the roster names'
-        : `${matches.folders.size} of ${withoutExplicitFolder.length} found in ${base}`,
-    ],
-    ['None for', abbreviateList(withoutFolder.map(({ name }) => name))],
+    [namesWith('files').length > 0 ? 'Hand-ins' : 'Folders', `${count} found in ${base}`],
+    ['Not read', twins.length > 0 ? `${abbreviateList(twins)}: it seems to be unpacked there` : ''],
+    ['None for', abbreviateList(namesWith('none'))],
     ['Unclear', abbreviateList(unclear)],
-    ['Nobody’s', matches.folders.size > 0 ? abbreviateList(matches.unclaimed) : ''],
+    ['Nobody’s', abbreviateList(place.unclaimed.map(({ name }) => name))],
   ]);
 }

@@ -1,12 +1,14 @@
 /**
  * Rosters as platforms, spreadsheets and people write them: their students, columns and folders.
  */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
+import { zipSync } from 'fflate';
 import iconv from 'iconv-lite';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type RosterOptions, readRoster } from './roster.ts';
+import type { Student } from './student.ts';
 
 let base: string;
 beforeEach(() => {
@@ -14,10 +16,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(base, { recursive: true, force: true }));
 
-function read(csv: string | Buffer, options: RosterOptions = {}) {
+async function read(csv: string | Buffer, options: RosterOptions = {}) {
   writeFileSync(join(base, 'roster.csv'), csv);
-  const roster = readRoster(join(base, 'roster.csv'), options);
-  const summary = [...roster.summary, ...roster.folderSummary]
+  const roster = await readRoster(join(base, 'roster.csv'), options);
+  const summary = [...roster.summary, ...roster.handInSummary]
     .map((line) => line.join(': '))
     .join('\n');
   return { ...roster, summary };
@@ -25,11 +27,17 @@ function read(csv: string | Buffer, options: RosterOptions = {}) {
 const folders = (...names: readonly string[]) => {
   for (const name of names) mkdirSync(join(base, name), { recursive: true });
 };
-/** `ada → class/ada` for each student, relative to the roster. */
-const foldersOf = (csv: string | Buffer, options?: RosterOptions) =>
-  read(csv, options).students.map(
-    ({ name, folder, unclear }) => `${name} → ${unclear ?? relative(base, folder)}`,
-  );
+/** Where a student's hand-in is, relative to the roster, or why that is not known. */
+function whereIs({ handIn }: Student): string {
+  const show = (path: string) => relative(base, path).replaceAll(sep, '/');
+  if (handIn.type === 'folder') return show(handIn.item.path);
+  if (handIn.type === 'named') return show(handIn.path);
+  if (handIn.type === 'files') return handIn.files.map(({ name }) => name).join(' ');
+  return handIn.type === 'unclear' ? handIn.why : 'none';
+}
+/** `ada → class/ada` for each student. */
+const foldersOf = async (csv: string | Buffer, options?: RosterOptions) =>
+  (await read(csv, options)).students.map((student) => `${student.name} → ${whereIs(student)}`);
 
 describe('common CSV dialects', () => {
   const PLAIN = 'student,dir,extension_days,full\nada,a,1.5,"Müller, Ada"\nbob,b,,Bob\n';
@@ -56,9 +64,9 @@ describe('common CSV dialects', () => {
     ['upper-case headers', PLAIN.replace(/^.*/, (head) => head.toUpperCase())],
     ['words as headers', PLAIN.replace('student,dir,extension_days', 'Student,Dir,Extension Days')],
   ];
-  test.each(forms)('%s', (_name, csv) => {
-    const { students } = read(csv);
-    expect(students.map(({ name, folder }) => [name, relative(base, folder)])).toEqual([
+  test.each(forms)('%s', async (_name, csv) => {
+    const { students } = await read(csv);
+    expect(students.map((student) => [student.name, whereIs(student)])).toEqual([
       ['ada', 'a'],
       ['bob', 'b'],
     ]);
@@ -66,19 +74,19 @@ describe('common CSV dialects', () => {
     const full = Object.entries(students[0]?.columns ?? {}).find(([name]) => /full/i.test(name));
     expect(full?.[1]).toBe('Müller, Ada');
   });
-  test('a guessed code page is reported with a sample word, and can be overridden', () => {
+  test('a guessed code page is reported with a sample word, and can be overridden', async () => {
     const czech = iconv.encode('student;name\nada;Dvořák\n', 'windows-1250');
-    expect(read(czech).summary).toContain('Windows-1252 – a guess: if "Dvoøák" is wrong');
-    const { students, summary } = read(czech, { encoding: 'windows-1250' });
+    expect((await read(czech)).summary).toContain('Windows-1252 – a guess: if "Dvoøák" is wrong');
+    const { students, summary } = await read(czech, { encoding: 'windows-1250' });
     expect(students[0]?.columns.name).toBe('Dvořák');
     expect(summary).not.toContain('guess');
   });
-  test('line numbers account for line breaks inside cells', () => {
+  test('line numbers account for line breaks inside cells', async () => {
     const csv = 'student,note,extension_days\nada,"late\ntrain",\nbob,,x\n';
-    expect(() => read(csv)).toThrow('line 4: extension_days is "x", not a number of days');
+    await expect(read(csv)).rejects.toThrow('line 4: extension_days is "x", not a number of days');
   });
-  test('two columns of one name are both kept', () => {
-    const [ada] = read('student,grade,grade\nada,1,2\n').students;
+  test('two columns of one name are both kept', async () => {
+    const [ada] = (await read('student,grade,grade\nada,1,2\n')).students;
     expect(ada?.columns).toEqual({ student: 'ada', grade: '1', 'grade (2)': '2' });
   });
 });
@@ -102,11 +110,11 @@ describe('refused, with the reason', () => {
     ['student;note\nada;"a"\nbob;"b\ncem;c\n', 'line 3 has a quotation mark'],
     ['PK\u0003\u0004…', 'it is a workbook (.xlsx, .ods or .numbers), not a CSV file'],
     ['<html><table>', 'it is a web page or XML, not a CSV file'],
-  ])('%j: %s', (csv, problem) => expect(() => read(csv)).toThrow(problem));
+  ])('%j: %s', async (csv, problem) => await expect(read(csv)).rejects.toThrow(problem));
 });
 
 describe('identifying students', () => {
-  test('Canvas: by the login; maximal points and the test student are left out', () => {
+  test('Canvas: by the login; maximal points and the test student are left out', async () => {
     folders('s1', 's2');
     const csv = `Student,ID,SIS User ID,SIS Login ID,Section,Raft (12)
     Points Possible,,,,,100
@@ -114,55 +122,55 @@ describe('identifying students', () => {
 "Müller, Bob",102,u2,s2,A,
 "Student, Test",103,,f00d,A,
 `;
-    expect(foldersOf(csv)).toEqual(['s1 → s1', 's2 → s2']);
-    expect(read(csv).summary).toContain(
+    expect(await foldersOf(csv)).toEqual(['s1 → s1', 's2 → s2']);
+    expect((await read(csv)).summary).toContain(
       'Left out: line 2: “Points Possible” is no student, line 5: the test student of Canvas',
     );
   });
-  test('Canvas: folders of a download, by the number of the user', () => {
+  test('Canvas: folders of a download, by the number of the user', async () => {
     folders('lovelaceada_101_9001_raft', 'mllerbob_LATE_102_9002_raft');
     const csv = `Student,ID,SIS Login ID,Section
 "Lovelace, Ada",101,s1,A
 "Müller, Bob",102,s2,A
 `;
-    expect(foldersOf(csv)).toEqual([
+    expect(await foldersOf(csv)).toEqual([
       's1 → lovelaceada_101_9001_raft',
       's2 → mllerbob_LATE_102_9002_raft',
     ]);
   });
-  test('Moodle: by the ID number, or else the address; folders by name', () => {
+  test('Moodle: by the ID number, or else the address; folders by name', async () => {
     folders('download/Ada Lovelace_7001_assignsubmission_file_');
     folders('download/Bob Müller_7002_assignsubmission_file_');
     const csv = (ids: readonly string[]) => `"First name",Surname,"ID number","Email address"
 Ada,Lovelace,${ids[0]},ada@uni.example
 Bob,Müller,${ids[1]},bob@uni.example
 `;
-    expect(foldersOf(csv(['11', '12']))).toEqual([
+    expect(await foldersOf(csv(['11', '12']))).toEqual([
       '11 → download/Ada Lovelace_7001_assignsubmission_file_',
       '12 → download/Bob Müller_7002_assignsubmission_file_',
     ]);
-    expect(read(csv(['', ''])).students.map(({ name }) => name)).toEqual([
+    expect((await read(csv(['', '']))).students.map(({ name }) => name)).toEqual([
       'ada@uni.example',
       'bob@uni.example',
     ]);
   });
-  test('Moodle: a grading worksheet knows the number in the folder, also of two with one name', () => {
+  test('Moodle: a grading worksheet knows the number in the folder, also of two with one name', async () => {
     folders('Ada Lovelace_7001_assignsubmission_file_', 'Ada Lovelace_7002_assignsubmission_file_');
     const csv = `Identifier,Full name,Email address,Status,Last modified (submission)
 Participant 7001,Ada Lovelace,a1@uni.example,Submitted,"Friday, 4 December 2026, 11:59 PM"
 Participant 7002,Ada Lovelace,a2@uni.example,No submission,-
 `;
-    expect(foldersOf(csv)).toEqual([
+    expect(await foldersOf(csv)).toEqual([
       'a1@uni.example → Ada Lovelace_7001_assignsubmission_file_',
       'a2@uni.example → Ada Lovelace_7002_assignsubmission_file_',
     ]);
-    const { students } = read(csv, { timezone: 'Europe/Berlin' });
+    const { students } = await read(csv, { timezone: 'Europe/Berlin' });
     expect(students.map(({ submittedAt }) => submittedAt)).toEqual([
       '2026-12-04T22:59:00.000Z',
       undefined,
     ]);
   });
-  test('Gradescope: by the SID; a download says whose each folder is, and when it came', () => {
+  test('Gradescope: by the SID; a download says whose each folder is, and when it came', async () => {
     folders('export/submission_9', 'export/submission_101');
     writeFileSync(
       join(base, 'export', 'submission_metadata.yml'),
@@ -183,98 +191,274 @@ submission_101:
     );
     const csv =
       'Name,SID,Email\nAda Lovelace,101,ada@uni.example\nBob Müller,102,bob@uni.example\n';
-    expect(foldersOf(csv)).toEqual(['101 → export/submission_9', '102 → export/submission_101']);
-    expect(read(csv).students[0]?.submittedAt).toBe('2026-12-02T08:15:04.000Z');
+    expect(await foldersOf(csv)).toEqual([
+      '101 → export/submission_9',
+      '102 → export/submission_101',
+    ]);
+    expect((await read(csv)).students[0]?.submittedAt).toBe('2026-12-02T08:15:04.000Z');
   });
-  test('Gradescope: of the times of several assignments, those of the lab', () => {
+  test('Gradescope: of the times of several assignments, those of the lab', async () => {
     const csv = `Name,SID,Email,Raft - Submission Time,kv-server - Submission Time
 Ada Lovelace,101,a@b.example,2026-12-01 10:00:00 -0800,2026-12-02 10:00:00 -0800
 `;
-    expect(read(csv, { lab: 'kv-server' }).students[0]?.submittedAt).toBe(
+    expect((await read(csv, { lab: 'kv-server' })).students[0]?.submittedAt).toBe(
       '2026-12-02T18:00:00.000Z',
     );
-    expect(() => read(csv, { due: '2026-12-01T00:00Z' })).toThrow(
+    await expect(read(csv, { due: '2026-12-01T00:00Z' })).rejects.toThrow(
       'several columns say when work was handed in: Raft - Submission Time, kv-server',
     );
   });
-  test('integers with .0, n/a cells, and a final row of totals', () => {
+  test('integers with .0, n/a cells, and a final row of totals', async () => {
     const csv = 'sid,email\n101.0,a@b.example\nn/a,c@d.example\nTotal,\n';
-    const { students, summary } = read(csv);
+    const { students, summary } = await read(csv);
     expect(students.map(({ name }) => name)).toEqual(['101', 'c@d.example']);
     expect(summary).toContain('line 4: “Total” is no student');
   });
-  test('names in German columns, shared surnames', () => {
+  test('names in German columns, shared surnames', async () => {
     const csv = 'Name;Vorname;Matrikelnummer\nMeier;Ada;11\nMeier;Bob;12\n';
-    expect(read(csv).students.map(({ name }) => name)).toEqual(['11', '12']);
+    expect((await read(csv)).students.map(({ name }) => name)).toEqual(['11', '12']);
   });
-  test('names with spaces and accents will do when there is nothing shorter', () => {
+  test('names with spaces and accents will do when there is nothing shorter', async () => {
     folders('Ada Müller');
-    expect(foldersOf('Name\nAda Müller\n')).toEqual(['Ada Müller → Ada Müller']);
+    expect(await foldersOf('Name\nAda Müller\n')).toEqual(['Ada Müller → Ada Müller']);
   });
 });
 
 describe('never somebody else’s folder', () => {
-  test('a folder that matches two students is assigned to neither', () => {
+  test('a folder that matches two students is assigned to neither', async () => {
     folders('ada');
     const csv = 'student id,email\n1,ada@a.example\n2,ada@b.example\n';
-    expect(foldersOf(csv)).toEqual([
+    expect(await foldersOf(csv)).toEqual([
       '1 → ada could also be that of 2',
       '2 → ada could also be that of 1',
     ]);
   });
-  test('ids of different platforms do not match', () => {
+  test('ids of different platforms do not match', async () => {
     folders('submission_101', 'Bob_102_assignsubmission_file_', 'x');
-    const { folderSummary: summary } = read('student,email\n101,x@a.example\n102,y@a.example\n');
+    const { handInSummary: summary } = await read(
+      'student,email\n101,x@a.example\n102,y@a.example\n',
+    );
     expect(summary).toContainEqual(['None for', '102']);
     expect(summary).toContainEqual(['Nobody’s', 'Bob_102_assignsubmission_file_, submission_101']);
   });
-  test('a symlink does not count as a folder', () => {
+  test('a symlink does not count as a folder', async () => {
     folders('bob');
     symlinkSync(join(base, 'bob'), join(base, 'ada'));
-    expect(read('student\nada\nbob\n').folderSummary).toContainEqual(['None for', 'ada']);
-  });
-  test('two folders with submissions: neither is chosen', () => {
-    folders('week1/ada', 'week2/ada');
-    expect(read('student\nada\n').ambiguousBases?.map((item) => relative(base, item))).toEqual([
-      'week1',
-      'week2',
+    expect(await foldersOf('student\nada\nbob\n')).toEqual([
+      'ada → ada is a link, which is not followed',
+      'bob → bob',
     ]);
-    expect(foldersOf('student\nada\n', { submissions: join(base, 'week2') })).toEqual([
+  });
+  test('two folders with submissions: neither is chosen', async () => {
+    folders('week1/ada', 'week2/ada');
+    const places = ['week1', 'week2'].map((name) => ({ path: join(base, name) }));
+    expect((await read('student\nada\n')).location).toMatchObject({ type: 'several', places });
+    expect(await foldersOf('student\nada\n', { submissions: join(base, 'week2') })).toEqual([
       'ada → week2/ada',
     ]);
   });
 });
 
-test('a file of Gradescope that is damaged is named', () => {
+test('a file of Gradescope that is damaged is named', async () => {
   folders('submission_1');
   writeFileSync(join(base, 'submission_metadata.yml'), 'submission_1: [');
-  expect(() => read('student\nada\n')).toThrow(/submission_metadata\.yml is damaged: /);
+  await expect(read('student\nada\n')).rejects.toThrow(/submission_metadata\.yml is damaged: /);
 });
 
-test('a folder for --submissions that is not there', () => {
+test('a folder for --submissions that is not there', async () => {
   const submissions = join(base, 'gone');
-  expect(() => read('student\nada\n', { submissions })).toThrow(/--submissions .* is no folder/);
+  await expect(read('student\nada\n', { submissions })).rejects.toThrow(
+    /--submissions .* is no folder/,
+  );
 });
 
-test('a deadline without times: nobody is late, and a column that may have them is named', () => {
+test('a deadline without times: nobody is late, and a column that may have them is named', async () => {
   const csv = 'student,Zeitstempel,year\nada,2026-12-02 10:00,2026\nbob,,2025\n';
-  const { summary } = read(csv, { due: '2026-12-01T23:59Z' });
+  const { summary } = await read(csv, { due: '2026-12-01T23:59Z' });
   expect(summary).toContain('nobody counts as late');
   expect(summary).toContain('If "Zeitstempel" has them, call that column submitted_at');
 });
 
-test('a folder of folders, without archives’ leftovers and results', () => {
+test('a folder of folders, without archives’ leftovers and results', async () => {
   folders('bob', 'Ada Müller', '.git', '__MACOSX', 'grades');
   writeFileSync(join(base, 'grades', 'results.jsonl'), '');
-  expect(readRoster(base).students.map(({ name }) => name)).toEqual(['Ada Müller', 'bob']);
+  expect((await readRoster(base)).students.map(({ name }) => name)).toEqual(['Ada Müller', 'bob']);
 });
 
-test('the latest of several submissions counts, and the summary says so', () => {
+test('the latest of several submissions counts, and the summary says so', async () => {
   const csv = `student,dir,submitted_at
 ada,v1,2026-12-01T10:00:00Z
 ada,v3,2026-12-01T13:00:00+01:00
 ada,v2,2026-12-01T11:00:00Z
 `;
-  expect(foldersOf(csv)).toEqual(['ada → v3']);
-  expect(read(csv).summary).toContain('ada on lines 2, 3, 4: the latest counts, line 3');
+  expect(await foldersOf(csv)).toEqual(['ada → v3']);
+  expect((await read(csv)).summary).toContain('ada on lines 2, 3, 4: the latest counts, line 3');
+});
+
+test('a roster is refused by its size, before it is read', async () => {
+  const file = join(base, 'huge.csv');
+  writeFileSync(file, 'student\nada\n');
+  // Node reads no file of more than 2 GiB, so only a refusal by size gives this message.
+  truncateSync(file, 3 * 2 ** 30);
+  await expect(readRoster(file)).rejects.toThrow('it is larger than 16 MiB');
+});
+
+test('a folder that was typed on Windows', async () => {
+  expect(await foldersOf('student,dir\nada,class\\ada\n')).toEqual(['ada → class/ada']);
+});
+
+describe('downloads', () => {
+  const files = (...names: readonly string[]) => {
+    for (const name of names) {
+      mkdirSync(dirname(join(base, name)), { recursive: true });
+      writeFileSync(join(base, name), '');
+    }
+  };
+  const zip = (name: string, ...names: readonly string[]) =>
+    writeFileSync(
+      join(base, name),
+      zipSync(Object.fromEntries(names.map((each) => [each, new Uint8Array()]))),
+    );
+  const CANVAS = 'Student,ID,SIS Login ID,Section\n"Smith, John",101,s1,A\n"Two, Bo",102,s2,A\n';
+  const CLASSROOM = 'identifier,github_username,github_id,name\n1,ann,1,\n2,Mary-Ann,2,\n3,bo,3,\n';
+
+  test('Canvas: files by the number of the user, with the late mark of the latest upload', async () => {
+    files(
+      'smith_john_101_9001_a_b.ts',
+      'twobo_102_9002_a.ts',
+      'twobo_LATE_102_9003_a-1.ts',
+      'twobo_102_text.html',
+    );
+    expect(await foldersOf(CANVAS)).toEqual(['s1 → a_b.ts', 's2 → a.ts a-1.ts']);
+    expect((await read(CANVAS)).students.map(({ isMarkedLate }) => isMarkedLate)).toEqual([
+      undefined,
+      true,
+    ]);
+  });
+  test('Canvas: a namesake who has left the course is not the student', async () => {
+    files('smithjohn_555_9001_a.ts', 'twobo_102_9002_a.ts');
+    expect(await foldersOf(CANVAS)).toEqual(['s1 → none', 's2 → a.ts']);
+    expect((await read(CANVAS)).summary).toContain('Nobody’s: smithjohn_555');
+  });
+  test('a folder counts instead of the zip file that it was unpacked from', async () => {
+    files(
+      'smithjohn_101_9001_kv.zip',
+      'smithjohn_101_9001_kv/a.ts',
+      'twobo_102_9002_kv/a.ts',
+      'twobo_102_9003_kv-1.zip',
+    );
+    expect(await foldersOf(CANVAS)).toEqual([
+      's1 → smithjohn_101_9001_kv',
+      's2 → could be twobo_102_9002_kv or twobo_102',
+    ]);
+  });
+  test('an unpacked download counts, unless its zip file has more', async () => {
+    files('submissions/twobo_102_9002_a.ts');
+    zip('submissions.zip', 'twobo_102_9002_a.ts');
+    expect((await read(CANVAS)).summary).toContain('Not read: submissions.zip');
+    zip('submissions.zip', 'twobo_102_9007_a-1.ts');
+    expect((await read(CANVAS)).location?.type).toBe('several');
+  });
+  test('a single file beside the roster does not hide the download', async () => {
+    files('smithjohn_101_9001_a.ts', 'submissions/twobo_102_9002_a.ts');
+    expect((await read(CANVAS)).location?.type).toBe('several');
+  });
+  test('folders that only look like those of Canvas keep their own names', async () => {
+    folders('team_1_a', 'team_1_b');
+    expect(await foldersOf('student\nteam_1_a\nteam_1_b\n')).toEqual([
+      'team_1_a → team_1_a',
+      'team_1_b → team_1_b',
+    ]);
+  });
+  test('Moodle: in German, with online text, and without folders', async () => {
+    zip(
+      'kurs.zip',
+      'Ada Öz_7_assignsubmission_file_/a.ts',
+      'Ada Öz_7_assignsubmission_onlinetext_/t.html',
+      'Ada Öz_8_assignsubmission_file_b.ts',
+    );
+    const csv = `ID,Vollständiger Name,E-Mail-Adresse,Bewertung,Bestwertung,Zuletzt geändert (Bewertung)
+Teilnehmer/in7,Ada Öz,a@x.example,,"100,00",-
+Teilnehmer/in8,Ada Öz,b@x.example,,"100,00",-
+`;
+    expect(await foldersOf(csv)).toEqual([
+      'a@x.example → kurs.zip/Ada Öz_7_assignsubmission_file_',
+      'b@x.example → b.ts',
+    ]);
+  });
+  test('Moodle: the number of a team is not that of a participant', async () => {
+    folders('Red_3_assignsubmission_file');
+    const rows = ['1,a,Red', '2,b,Red', '3,c,Blue'].map((row) => `Participant ${row},,100,-\n`);
+    const csv = `Identifier,Username,Group,Grade,Maximum grade,Last modified (grade)\n${rows.join('')}`;
+    expect(await foldersOf(csv)).toEqual([
+      'a → Red_3_assignsubmission_file',
+      'b → Red_3_assignsubmission_file',
+      'c → none',
+    ]);
+  });
+  test('Gradescope: a team shares its submission, and the time is that of the export', async () => {
+    folders('submission_9');
+    const metadata = `submission_9:
+  :submitters:
+  - :sid: '1'
+  - :sid: '2'
+  :history:
+  - :created_at: 2026-11-01 00:00:00.000000000 Z
+    :results: [
+  :created_at: 2026-12-02 00:00:00.000000000 Z
+`;
+    writeFileSync(join(base, 'submission_metadata.yml'), metadata.replaceAll('\n', '\r\n'));
+    const csv =
+      'SID,Email,Submission ID,Submission Time\n1,a@x.example,8,2026-11-01 00:00:00 +0000\n2,b@x.example,,\n';
+    expect(await foldersOf(csv)).toEqual(['1 → submission_9', '2 → submission_9']);
+    expect((await read(csv)).students[0]?.submittedAt).toBe('2026-12-02T00:00:00.000Z');
+  });
+  test('GitHub Classroom: a login that ends in another one', async () => {
+    folders('clones/lab-1-submissions/lab-1-mary-ann', 'clones/lab-1-submissions/lab-1-bo');
+    expect(await foldersOf(CLASSROOM)).toEqual([
+      'Mary-Ann → clones/lab-1-submissions/lab-1-mary-ann',
+      'ann → none',
+      'bo → clones/lab-1-submissions/lab-1-bo',
+    ]);
+  });
+  test('GitHub Classroom: the repository of somebody who is not in the roster', async () => {
+    folders('lab-1-jo-ann', 'lab-1-bo');
+    expect(await foldersOf(CLASSROOM)).toContain('ann → none');
+  });
+  test('GitHub Classroom: of two assignments, none is chosen', async () => {
+    folders('lab-1-bo', 'lab-2-bo');
+    expect(await foldersOf(CLASSROOM)).toContain('bo → could be lab-1-bo or lab-2-bo');
+  });
+  test('GitHub Classroom: the repository of a team', async () => {
+    folders('raft-the-quorum');
+    const csv = 'identifier,github_username,group_name\n1,ann,The Quorum\n2,bo,The Quorum\n';
+    expect(await foldersOf(csv)).toEqual(['ann → raft-the-quorum', 'bo → raft-the-quorum']);
+  });
+  test('a download is a roster by itself', async () => {
+    zip(
+      'all.zip',
+      'all/twobo_102_9002_a.ts',
+      'all/twobo_102_9003_b.ts',
+      'all/ada.zip',
+      'all/notes.txt',
+    );
+    const { students } = await readRoster(join(base, 'all.zip'));
+    expect(students.map((student) => `${student.name}: ${whereIs(student)}`)).toEqual([
+      'ada: ada.zip',
+      'twobo_102: a.ts b.ts',
+    ]);
+  });
+  test('a download that was cut off is named', async () => {
+    writeFileSync(join(base, 'all.zip'), 'PK\u0003\u0004');
+    await expect(read(CANVAS, { submissions: join(base, 'all.zip') })).rejects.toThrow(
+      'all.zip is damaged',
+    );
+  });
+  test('a student without a time among others with one is named', async () => {
+    folders('ada', 'bob');
+    const { summary } = await read('student,submitted_at\nada,2026-12-01T00:00Z\nbob,\n', {
+      due: '2026-12-01T23:59Z',
+    });
+    expect(summary).toContain('No time: bob: counted as on time');
+  });
 });

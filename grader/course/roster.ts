@@ -1,34 +1,45 @@
 /**
- * Reads a roster: a folder with one subfolder for each student, or a CSV file from a platform, a
- * spreadsheet or a person. The result includes a summary of how it was read, which is shown before
- * anything is graded.
+ * Reads a roster: a CSV file from a platform, a spreadsheet or a person, or else a download, whose
+ * hand-ins then name the students. The result includes a summary of how it was read, which is shown
+ * before anything is graded.
  */
 
-import { readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { ZipError } from '../submission/zip.ts';
+import { readBounded } from './bounded-file.ts';
 import { deadlineOf, parseTimeCell, TimeColumn, type TimeOptions } from './deadline.ts';
 import { decode } from './decode.ts';
+import { downloadAt, type Item, itemsIn } from './download.ts';
 import { checkName, entriesOf, type RosterEntry } from './entries.ts';
-import { type FolderMatches, foldersIn, matchFolders } from './folders.ts';
+import { groupBy } from './group-by.ts';
+import { type Location, listHandIns, locateClass } from './locate.ts';
+import type { Match } from './matching.ts';
+import { kindOf, type RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
 import {
   describeDeadline,
   describeFile,
-  describeFolders,
+  describeHandIns,
   type SummaryLine,
 } from './roster-summary.ts';
-import type { Student } from './student.ts';
-import { readTable } from './table.ts';
+import type { HandIn, Student } from './student.ts';
+import { readTable, type Table } from './table.ts';
+
+/** A gradebook of 10,000 students and 200 assignments is smaller. */
+export const ROSTER_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface RosterOptions extends TimeOptions {
   /** The encoding of the file, if it cannot be detected. */
   readonly encoding?: string | undefined;
   /**
-   * The folder that contains the students' folders.
+   * The folder or zip file that contains the hand-ins.
    *
-   * @default the roster's folder, or the one subfolder of it that has them
+   * @default the roster's folder, or the one folder or zip file in it that has them
    */
   readonly submissions?: string | undefined;
+  /** What a batch has read from the download, by student name. The download is then not needed. */
+  readonly recorded?: ReadonlyMap<string, Omit<Match, 'handIn'>>;
   /** The deadline as typed. Lateness must not depend on how an ambiguous time is read. */
   readonly due?: string | undefined;
   /** @default 0 */
@@ -40,117 +51,174 @@ export interface RosterOptions extends TimeOptions {
 export interface Roster {
   /** The students, sorted by name so that shards and reruns see the same order. */
   readonly students: readonly Student[];
+  readonly table: Pick<Table, 'header' | 'rows'>;
+  readonly kind?: RosterKind | undefined;
   readonly summary: readonly SummaryLine[];
-  /** The summary of where the students' folders were found, and which are missing. */
-  readonly folderSummary: readonly SummaryLine[];
-  /** Set if several folders contain submissions and it is unknown which one is meant. */
-  readonly ambiguousBases?: readonly string[];
+  /** The summary of where the hand-ins were found, and which are missing. */
+  readonly handInSummary: readonly SummaryLine[];
+  /** Where the hand-ins were searched for, if they were. */
+  readonly location?: Location | undefined;
   /** ISO 8601. */
-  readonly due?: string;
+  readonly due?: string | undefined;
 }
 
 /** @throws {RosterError} */
-export function readRoster(path: string, options: RosterOptions = {}): Roster {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new RosterError('it does not exist');
-  return stats.isDirectory() ? fromFolder(path, options) : fromCsv(path, options);
+export async function readRoster(path: string, options: RosterOptions = {}): Promise<Roster> {
+  if (!existsSync(path)) throw new RosterError('it does not exist');
+  const download = downloadAt(path);
+  try {
+    return await (download ? fromDownload(download, options) : fromCsv(path, options));
+  } catch (error) {
+    if (!(error instanceof ZipError)) throw error;
+    throw new RosterError(`${basename(error.file)} ${error.message}`, 'download it again');
+  }
 }
 
-function fromFolder(path: string, options: RosterOptions): Roster {
-  const students = foldersIn(path).map((name): Student => {
+async function fromDownload(download: Item, options: RosterOptions): Promise<Roster> {
+  let items = await itemsIn(download);
+  const [only] = items;
+  // A zip file often holds one folder, with the class in it.
+  if (only?.inZip && only.type === 'folder' && items.length === 1) {
+    const [handIn] = await listHandIns(items);
+    if (handIn?.platform === undefined) items = await itemsIn(only);
+  }
+  const handIns = await listHandIns(items);
+  if (handIns.length === 0) throw new RosterError('it lists nobody');
+  const header = ['student', ...(handIns.some(({ platform }) => platform) ? ['name'] : [])];
+  const students = handIns.map(({ name, platform, aliases, ...match }, i) => {
     checkName(name, 'folder');
-    return { name, folder: resolve(path, name), extensionDays: 0, columns: { student: name } };
+    const fullName = platform === undefined ? '' : aliases.join(', ');
+    const columns = { student: name, name: fullName };
+    return withMatch({ name, fullName, line: i + 1, extensionDays: 0, columns }, match);
   });
-  if (students.length === 0) throw new RosterError('it lists nobody');
-  const deadline = deadlineOf(options);
-  const name = basename(resolve(path));
+  const timed = applyTimes(students, options);
+  const noun = handIns.every(({ handIn }) => handIn.type === 'folder') ? 'folders' : 'hand-ins';
   return {
-    students: sorted(students),
+    students: timed.students,
+    table: { header, rows: [] },
     summary: [
-      ['Roster', `the ${students.length} folders in ${name}, one for each student`],
-      ...describeDeadline(deadline, students),
+      ['Roster', `the ${students.length} ${noun} in ${download.name}, one for each student`],
+      ...timed.summary,
     ],
-    folderSummary: [],
-    ...(deadline ? { due: deadline.iso } : {}),
+    handInSummary: [],
+    due: timed.due,
   };
 }
 
-const sorted = <T extends { readonly name: string }>(students: readonly T[]) =>
-  [...students].sort((a, b) => (a.name < b.name ? -1 : 1));
-
-function fromCsv(path: string, options: RosterOptions): Roster {
-  const decoded = decode(readFileSync(path), options.encoding);
-  const table = readTable(decoded.text);
-  const found = entriesOf(table, options.lab);
-  if (found.entries.length === 0) throw new RosterError('it lists nobody');
-  const base = resolve(options.submissions ?? dirname(path));
-  if (!statSync(base, { throwIfNoEntry: false })?.isDirectory()) {
+async function fromCsv(path: string, options: RosterOptions): Promise<Roster> {
+  const bytes = readBounded(path, ROSTER_BYTES_MAX);
+  if (bytes === undefined) {
     throw new RosterError(
-      `--submissions ${JSON.stringify(options.submissions)} is no folder`,
-      'give the folder that holds those of the students',
+      `it is larger than ${ROSTER_BYTES_MAX / 2 ** 20} MiB, the most that a roster may have`,
+      'give the CSV file that lists the students',
     );
   }
-  const matches = matchFolders(
-    found.entries.flatMap(({ dir, keys }) => (dir === '' ? keys : [])),
-    base,
-  );
-  const entriesWithTimes = found.entries.map((entry) => withPlatformTime(entry, matches));
-  const times = new TimeColumn(
-    entriesWithTimes.flatMap(({ time }) => time ?? []),
-    options,
-  );
-  const { latest, duplicates } = latestOf(entriesWithTimes, times);
-  const deadline = deadlineOf(options);
-  if (deadline) {
-    if (found.ambiguousTimeColumns.length > 0) {
-      throw new RosterError(
-        `several columns say when work was handed in: ${found.ambiguousTimeColumns.join(', ')}`,
-        'name the lab with --lab, or take out the columns of other assignments',
-      );
-    }
-    times.check(latest, deadline);
+  const decoded = decode(bytes, options.encoding);
+  const table = readTable(decoded.text);
+  const kind = kindOf(table);
+  const found = entriesOf(table, kind, options.lab);
+  if (found.entries.length === 0) throw new RosterError('it lists nobody');
+  if (options.due !== undefined && found.ambiguousTimeColumns.length > 0) {
+    throw new RosterError(
+      `several columns say when work was handed in: ${found.ambiguousTimeColumns.join(', ')}`,
+      'name the lab with --lab, or take out the columns of other assignments',
+    );
   }
-  const students = latest.map((entry): Student => {
-    const { name, dir, extensionDays, columns, time } = entry;
-    const unclear = matches.unclear.get(name);
-    return {
-      name,
-      extensionDays,
-      columns,
-      folder: dir ? resolve(dirname(path), dir) : (matches.folders.get(name) ?? join(base, name)),
-      ...(dir ? { isFolderExplicit: true } : {}),
-      ...(unclear ? { unclear } : {}),
-      ...(time ? { submittedAt: new Date(times.instantOf(time)).toISOString() } : {}),
-    };
+  const location = options.recorded ? undefined : await locate(path, found.entries, options);
+  const matches = location?.type === 'found' ? location.place.byStudent : undefined;
+  const entries = found.entries.map(({ dir, keys, ...entry }) => {
+    const handIn: HandIn = dir ? { type: 'named', path: pathNamed(path, dir) } : { type: 'none' };
+    const match = matches?.get(entry.name) ?? { ...options.recorded?.get(entry.name), handIn };
+    // A student may have handed in again between the two downloads, and the later work is graded.
+    const isOutdated = kind?.platform === 'gradescope' && match.platformTime !== undefined;
+    return withMatch(isOutdated ? { ...entry, time: undefined } : entry, match);
   });
+  const { students, summary, due } = applyTimes(entries, options, found.possibleTimeColumns);
   return {
-    students: sorted(students),
+    students,
+    table,
+    kind,
     summary: [
-      ...describeFile(basename(path), { table, decoded, found, students: students.length }),
-      ...(duplicates.length > 0 ? [['Twice', duplicates.join('; ')] as const] : []),
-      ...(times.description ? [['Times', times.description] as const] : []),
-      ...describeDeadline(deadline, students, found.possibleTimeColumns),
+      ...describeFile(basename(path), { table, kind, decoded, found, students: students.length }),
+      ...summary,
     ],
-    folderSummary: describeFolders(students, matches, dirname(resolve(path))),
-    ...(matches.ambiguousBases ? { ambiguousBases: matches.ambiguousBases } : {}),
-    ...(deadline ? { due: deadline.iso } : {}),
+    handInSummary: describeHandIns(students, location, dirname(resolve(path))),
+    location,
+    due,
   };
 }
 
-/** Fills in the submission time from the platform's metadata, if the roster has none. */
-function withPlatformTime(entry: RosterEntry, { times }: FolderMatches): RosterEntry {
-  const platformTime = times.get(entry.name);
-  if (entry.time || !platformTime) return entry;
-  return { ...entry, time: parseTimeCell(`the submission of ${entry.name}`, platformTime) };
+async function locate(
+  roster: string,
+  entries: readonly RosterEntry[],
+  { submissions }: RosterOptions,
+) {
+  const base = downloadAt(submissions ?? dirname(roster));
+  if (base === undefined) {
+    throw new RosterError(
+      `--submissions ${JSON.stringify(submissions)} is no folder and no zip file`,
+      'give the download of the platform, or the folder that holds those of the students',
+    );
+  }
+  const keys = entries.flatMap(({ dir, keys }) => (dir === '' ? keys : []));
+  if (keys.length === 0) return undefined;
+  const isExplicit = submissions !== undefined;
+  return locateClass(keys, base, { isExplicit, roster: resolve(roster) });
+}
+
+/** A roster that was written on Windows separates with `\`. */
+const pathNamed = (roster: string, dir: string) =>
+  resolve(dirname(roster), dir.replaceAll('\\', '/'));
+
+type MatchedEntry = Omit<Student, 'submittedAt'> & Pick<RosterEntry, 'time'>;
+
+/** Adds the hand-in, and the platform's time of it if the roster has none. */
+function withMatch(
+  entry: Omit<RosterEntry, 'dir' | 'keys'>,
+  { handIn, platformTime, isMarkedLate }: Match,
+): MatchedEntry {
+  const time =
+    entry.time ??
+    (platformTime ? parseTimeCell(`the submission of ${entry.name}`, platformTime) : undefined);
+  return {
+    ...entry,
+    handIn,
+    time,
+    ...(platformTime ? { platformTime } : {}),
+    ...(isMarkedLate ? { isMarkedLate } : {}),
+  };
+}
+
+/** Resolves the times to instants, and keeps each student's latest row. @throws {RosterError} */
+function applyTimes(
+  entries: readonly MatchedEntry[],
+  options: RosterOptions,
+  possibleTimeColumns: readonly string[] = [],
+) {
+  const times = new TimeColumn(
+    entries.flatMap(({ time }) => time ?? []),
+    options,
+  );
+  const { latest, duplicates } = latestOf(entries, times);
+  const deadline = deadlineOf(options);
+  if (deadline) times.check(latest, deadline);
+  const students = latest
+    .map(({ time, ...student }): Student => {
+      if (time === undefined) return student;
+      return { ...student, submittedAt: new Date(times.instantOf(time)).toISOString() };
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  const summary: SummaryLine[] = [
+    ...(duplicates.length > 0 ? [['Twice', duplicates.join('; ')] as const] : []),
+    ...(times.description ? [['Times', times.description] as const] : []),
+    ...describeDeadline(deadline, students, possibleTimeColumns),
+  ];
+  return { students, summary, due: deadline?.iso };
 }
 
 /** Keeps the latest submission of each student. @throws {RosterError} if that is ambiguous */
-function latestOf(entries: readonly RosterEntry[], times: TimeColumn) {
-  const byName = new Map<string, RosterEntry[]>();
-  for (const entry of entries) {
-    const key = entry.name.toLowerCase();
-    byName.set(key, [...(byName.get(key) ?? []), entry]);
-  }
+function latestOf(entries: readonly MatchedEntry[], times: TimeColumn) {
+  const byName = groupBy(entries, ({ name }) => [name.toLowerCase()]);
   const duplicates: string[] = [];
   const latest = [...byName.values()].map((studentEntries) => {
     const latestEntry = studentEntries.reduce((a, b) => (isLater(b, a, times) ? b : a));
@@ -165,7 +233,7 @@ function latestOf(entries: readonly RosterEntry[], times: TimeColumn) {
   return { latest, duplicates };
 }
 
-function isLater(candidate: RosterEntry, other: RosterEntry, times: TimeColumn): boolean {
+function isLater(candidate: MatchedEntry, other: MatchedEntry, times: TimeColumn): boolean {
   if (candidate.name === other.name && candidate.time && other.time) {
     return times.isLater(candidate.time, other.time);
   }
@@ -182,6 +250,3 @@ export function shardOf<T>(
 ): T[] {
   return all.filter((_, i) => i % count === index - 1);
 }
-
-/** The folder of a student in a folder of results. */
-export const resultFolder = (out: string, student: string) => join(out, 'students', student);

@@ -3,12 +3,14 @@
  * the tool to ignore. Instructors judge the similarities found; no points depend on them.
  */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
 import { isSpecification, type Lab } from '../lab/lab.ts';
+import { readText } from '../os/files.ts';
 import { givenFile, labFolder } from '../os/paths.ts';
 import { formatCsvWithoutBom } from '../report/formats/csv.ts';
-import { withSubmissionCopy } from '../submission/copy.ts';
+import { collect } from '../submission/collect.ts';
+import { withTempFolder } from '../submission/temp-folder.ts';
 import type { Student } from './student.ts';
 
 export const TOOLS = ['dolos', 'jplag'] as const;
@@ -45,18 +47,14 @@ export async function exportForTool(
       const leftOut: { student: string; why: string }[] = [];
       const included: { student: Student; sources: Sources }[] = [];
       for (const { student, folder } of own) {
-        await withSubmissionCopy(
-          { slug: lab.slug },
-          folder,
-          {},
-          async ({ folder, problems: [problem] }) => {
-            if (problem)
-              leftOut.push({ student: student.name, why: `${problem.where}: ${problem.text}` });
-            else if (isSpecification(lab))
-              leftOut.push({ student: student.name, why: `${tool} compares programs, not TLA+` });
-            else included.push({ student, sources: ownSources(lab, folder) });
-          },
-        );
+        await withTempFolder(async (copy) => {
+          const [problem] = collect(folder, copy).problems;
+          if (problem)
+            leftOut.push({ student: student.name, why: `${problem.where}: ${problem.text}` });
+          else if (isSpecification(lab))
+            leftOut.push({ student: student.name, why: `${tool} compares programs, not TLA+` });
+          else included.push({ student, sources: ownSources(lab, copy) });
+        });
       }
       const skeleton = ownSources(lab, join(labFolder(lab.slug), 'skeleton'));
       const [files, command] = LAYOUTS[tool](base, skeleton, included);
@@ -101,10 +99,12 @@ const LAYOUTS: Readonly<Record<Tool, Layout>> = {
 
 /** The TypeScript files that a student may have written, which excludes the given files. */
 function ownSources({ slug, given }: Lab, folder: string): Sources {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((name) => name.split(sep).join('/'))
+    .sort();
   const isGiven = (name: string) => given.includes(name) && existsSync(givenFile(slug, name));
   const own = names.filter((name) => name.endsWith('.ts') && !isGiven(name));
-  return new Map(own.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
+  return new Map(own.map((name) => [name, readText(join(folder, name))]));
 }
 
 const concatenate = (sources: Sources) =>

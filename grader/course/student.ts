@@ -1,16 +1,39 @@
-/** One student of a class, as the roster describes them. */
+import type { Item } from './download.ts';
+
+/** One student of a class, as the roster and the download describe them. */
 export interface Student {
   /** Unique, and safe as a file name. */
   readonly name: string;
-  /** The absolute path of the student's folder. It need not exist. */
-  readonly folder: string;
-  /** Whether the roster names this folder, so that it has to be there. */
-  readonly isFolderExplicit?: true;
-  /** Set if the student's folder is ambiguous, with the reason. */
-  readonly unclear?: string;
+  /** The personal name, for pages; '' if the roster has none. */
+  readonly fullName: string;
+  /** The place in the roster, which the gradebook keeps. */
+  readonly line: number;
+  readonly handIn: HandIn;
   /** ISO 8601. */
   readonly submittedAt?: string;
+  /** The time as the download has it, if it has one. */
+  readonly platformTime?: string;
+  /** Canvas says that a hand-in was late, but not by how much. */
+  readonly isMarkedLate?: true;
   readonly extensionDays: number;
   /** All columns of the roster, for the export. */
   readonly columns: Readonly<Record<string, string>>;
+}
+
+export type HandIn =
+  | { readonly type: 'none' }
+  /** Only the instructor can tell which of several is the student's. */
+  | { readonly type: 'unclear'; readonly why: string }
+  /** The absolute path of a folder or zip file that the roster names, so that it has to be there. */
+  | { readonly type: 'named'; readonly path: string }
+  | { readonly type: 'folder'; readonly item: Item }
+  | { readonly type: 'files'; readonly files: readonly LooseFile[] };
+
+/** A file that lies among those of other students. */
+export interface LooseFile {
+  readonly item: Item;
+  /** The name without the platform's prefix. */
+  readonly name: string;
+  /** Canvas numbers uploads in the order of their arrival. */
+  readonly attachmentId?: number | undefined;
 }

@@ -68,10 +68,10 @@ describe('an ambiguous time is rejected only if lateness depends on it', () => {
   });
   afterEach(() => rmSync(base, { recursive: true, force: true }));
   /** The part of the summary that says who submitted late. */
-  function lateness(cells: readonly string[], options: RosterOptions): string {
+  async function lateness(cells: readonly string[], options: RosterOptions): Promise<string> {
     const rows = cells.map((cell, i) => `s${i + 1};${cell}\n`);
     writeFileSync(join(base, 'roster.csv'), `student;submitted_at\n${rows.join('')}`);
-    const { summary } = readRoster(join(base, 'roster.csv'), options);
+    const { summary } = await readRoster(join(base, 'roster.csv'), options);
     return (
       summary
         .find(([about]) => about === 'Deadline')?.[1]
@@ -105,8 +105,8 @@ describe('an ambiguous time is rejected only if lateness depends on it', () => {
       '0 of 1 handed in late',
     ],
     ['due in the same unknown zone, but nobody has a time', [''], { due: '2026-12-01' }, ''],
-  ] as const)('%s', (_name, cells, options, summary) => {
-    expect(lateness(cells, options)).toContain(summary);
+  ] as const)('%s', async (_name, cells, options, summary) => {
+    expect(await lateness(cells, options)).toContain(summary);
   });
 
   test.each([
@@ -132,7 +132,7 @@ describe('an ambiguous time is rejected only if lateness depends on it', () => {
       'an hour that the clocks of Europe/Berlin skipped or repeated',
     ],
     [['13/11/2026', '11/13/2026'], {}, 'the day comes first in one date and the month in another'],
-  ] as const)('%j %j', (cells, options, problem) => {
-    expect(() => lateness(cells, options)).toThrow(problem);
+  ] as const)('%j %j', async (cells, options, problem) => {
+    await expect(lateness(cells, options)).rejects.toThrow(problem);
   });
 });

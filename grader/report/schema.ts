@@ -197,6 +197,13 @@ export const reportSchema = z.strictObject({
     .describe('Why the submission does not build; nothing was run then.'),
   parts: z.array(partResult).readonly(),
   explain: explanation.optional().describe('What the student knows of their own runs.'),
+  notes: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe(
+      'Sentences about what was graded and what counts: files from the skeleton, lateness.',
+    ),
   points: count,
   earned: count,
   verdict,

@@ -232,6 +232,8 @@ export interface Report {
   readonly problems: readonly BuildProblem[];
   readonly parts: readonly PartResult[];
   readonly explain?: Explanation;
+  /** Sentences about what was graded and what counts: files from the skeleton, lateness. */
+  readonly notes?: readonly string[];
   readonly points: number;
   readonly earned: number;
   readonly verdict: Verdict;

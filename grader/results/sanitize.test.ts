@@ -99,10 +99,9 @@ test('names of files, and of folders', async () => {
   const folder = folderWith({ [`${name}.docx`]: '', 'a.ts': '' });
   mkdirSync(join(folder, `${name}.ts`));
   expectHarmless(collect(folder, folderWith({})).leftOut);
-  await expect(submissionsIn(folder)).rejects.toSatisfy((error: Error) => {
-    expectHarmless(error.message);
-    return true;
-  });
+  const found = await submissionsIn(folder, { scratch: folderWith({}) });
+  expect(found.type).toBe('mistake');
+  expectHarmless(found.type === 'mistake' && found.mistake);
 });
 
 const finding: Finding = {

@@ -26,6 +26,7 @@ const SOURCES = new Set(['.ts', '.tla', '.cfg']);
 export const isSource = (name: string) => SOURCES.has(extname(name));
 /** The extensions of documents that a lab may use. They are copied as far as the limits allow. */
 const DOCUMENTS = new Set(['.json', '.md']);
+export const isUsable = (name: string) => isSource(name) || DOCUMENTS.has(extname(name));
 /** Files of tools and operating systems. Nearly every folder has some, so they are not reported. */
 const IGNORED_NAMES = new Set([
   'node_modules',
@@ -122,13 +123,10 @@ class Collector {
 
   #classify(name: string, entry: Dirent, depth: number): undefined {
     if (entry.isSymbolicLink()) return this.#refuse(name, 'a link', 'Hand in the file itself.');
-    const extension = extname(entry.name);
-    const hasKnownExtension = SOURCES.has(extension) || DOCUMENTS.has(extension);
-    if (!entry.isDirectory() && !hasKnownExtension)
-      return this.#skip(name, 'No lab uses such files.');
+    if (!entry.isDirectory() && !isUsable(name)) return this.#skip(name, 'No lab uses such files.');
     if (!isAllowedName(entry.name)) return this.#skip(name, FILE_NAME_RULE);
     if (entry.isDirectory()) return this.#visitFolder(name, depth + 1);
-    if (!SOURCES.has(extension)) this.#documents.push(name);
+    if (!isSource(name)) this.#documents.push(name);
     else if (depth > LIMITS.depth) this.#refuse(name, `folders deeper than ${LIMITS.depth}`);
     else this.#add(name);
   }

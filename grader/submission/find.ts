@@ -3,17 +3,20 @@
  * whole repository, or any of these inside `Submission 3 (final)`. So subfolders are searched, and
  * labs whose files have the same names are distinguished by their contents.
  */
-import { lstatSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { basename, join, relative, sep } from 'node:path';
+import { type Dirent, lstatSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, join, posix, relative, sep } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
-import { givenFile, labFolder } from '../os/paths.ts';
-import { isIgnored, isSource, LIMITS } from './collect.ts';
+import { givenFile } from '../os/paths.ts';
+import { isIgnored, LIMITS } from './collect.ts';
 import { entriesIn, readUntrusted } from './read.ts';
+import { editableFiles, skeletonFile } from './skeleton.ts';
 
 export interface Submission {
   readonly lab: Lab;
-  /** The real path of the folder that contains the lab's entry file. */
+  /** The real path of the folder that contains the lab's files. */
   readonly folder: string;
+  /** Sentences for the student about what was graded, if that is not all that was handed in. */
+  readonly notes?: readonly string[];
 }
 
 /**
@@ -23,7 +26,13 @@ export interface Submission {
 export type SubmissionSearch =
   | { readonly type: 'found'; readonly submissions: readonly Submission[] }
   /** No submission was found. `files` and `links` are what the folder has instead. */
-  | { readonly type: 'none'; readonly files: readonly string[]; readonly links: readonly string[] }
+  | {
+      readonly type: 'none';
+      readonly files: readonly string[];
+      readonly links: readonly string[];
+      /** Set for a student's copy of the course, in which `lab start` would begin a lab. */
+      readonly isWorkspace?: true;
+    }
   /** There is a submission, but not of the wanted lab. */
   | { readonly type: 'other'; readonly folder: string; readonly labs: readonly string[] }
   /** One folder that could be any of these labs. */
@@ -46,9 +55,9 @@ export function findSubmissions(
   wanted?: Lab,
 ): SubmissionSearch {
   const root = realpathSync(folder);
-  const { labFolders, files, links } = search(root, wanted ? [wanted] : labs);
+  const { labFolders, ...contents } = search(root, wanted ? [wanted] : labs);
   const found: Submission[] = [];
-  let other: SubmissionSearch | undefined;
+  const others: { path: string; labs: readonly string[] }[] = [];
   for (const labFolderPath of labFolders) {
     const candidates = recognise(labFolderPath, labs);
     const [lab] = candidates;
@@ -58,11 +67,19 @@ export function findSubmissions(
       // Trust a user who names both folder and lab. A subfolder may clearly hold another lab.
       if (labFolderPath === root || candidates.includes(wanted))
         found.push({ lab: wanted, folder: labFolderPath });
-      else other ??= { type: 'other', folder, labs: slugs };
+      else others.push({ path: labFolderPath, labs: slugs });
     } else if (candidates.length > 1) return { type: 'unclear', folder, labs: slugs };
     else if (lab) found.push({ lab, folder: labFolderPath });
   }
-  if (found.length === 0) return other ?? { type: 'none', files, links };
+  if (found.length === 0) {
+    const [other] = others;
+    if (other === undefined || wanted === undefined) return { type: 'none', ...contents };
+    // Contents can mislead, and a solution must not earn 0 points for resembling another lab.
+    if (others.length === 1 && !isNamedAfterLab(other.path, labs)) {
+      return { type: 'found', submissions: [{ lab: wanted, folder: other.path }] };
+    }
+    return { type: 'other', folder: nameIn(root, other.path), labs: other.labs };
+  }
   for (const { lab } of found) {
     const same = found.filter((other) => other.lab === lab);
     const folders = same.map((submission) => nameIn(root, submission.folder));
@@ -72,29 +89,57 @@ export function findSubmissions(
   return { type: 'found', submissions: inOrder };
 }
 
+/**
+ * Finds a submission that lacks its entry file, by the other files that a student edits.
+ *
+ * @param files what a search of `folder` has found instead of a lab
+ */
+export function findIncomplete(
+  folder: string,
+  files: readonly string[],
+  { labs, wanted }: { labs: readonly Lab[]; wanted: Lab },
+): SubmissionSearch | undefined {
+  const editable = editableFiles(wanted);
+  const own = files.filter((file) => editable.includes(posix.basename(file)));
+  const folders = [...new Set(own.map((file) => posix.dirname(file)))].filter(
+    (name) => !isNamedAfterLab(name, labs),
+  );
+  const [only] = folders;
+  if (only === undefined) return undefined;
+  if (folders.length > 1) return { type: 'twice', lab: wanted.slug, folders };
+  return {
+    type: 'found',
+    submissions: [{ lab: wanted, folder: realpathSync(join(folder, only)) }],
+  };
+}
+
+const isNamedAfterLab = (folder: string, labs: readonly Lab[]) =>
+  labs.some(({ slug }) => slug === basename(folder));
+
 const nameIn = (root: string, folder: string) => relative(root, folder).split(sep).join('/') || '.';
 
-/** Finds the folders with a lab's entry file, breadth first, without descending into them. */
+/** Finds the folders of labs, breadth first, without descending into them. */
 function search(root: string, labs: readonly Lab[]) {
-  const entries = new Set(labs.map((lab) => lab.entry));
   const slugs = new Set(labs.map((lab) => lab.slug));
   const labFolders: string[] = [];
   const files: string[] = [];
   const links: string[] = [];
   let level = [root];
   let visited = 0;
+  let isWorkspace = false;
   for (let depth = 0; depth <= DEPTH_MAX && level.length > 0; depth++) {
     const next: string[] = [];
     for (const folder of level) {
       if (++visited > FOLDERS_MAX) break;
       const children = (entriesIn(folder) ?? []).filter(({ name }) => !isIgnored(name));
-      if (children.some((entry) => entries.has(entry.name) && !entry.isDirectory())) {
+      if (labs.some((lab) => holdsLab(folder, children, lab))) {
         labFolders.push(folder);
         continue;
       }
       const names = new Set(children.map(({ name }) => name));
       // In a copy of the whole course, `labs/` is ours and the student's work is in `work/`.
       const isCourse = names.has('labs') && names.has('grader');
+      isWorkspace ||= isCourse || dependsOnCourse(folder);
       for (const entry of children) {
         const path = join(folder, entry.name);
         if (isCourse && entry.name !== 'work' && !slugs.has(entry.name)) continue;
@@ -107,7 +152,18 @@ function search(root: string, labs: readonly Lab[]) {
     }
     level = next;
   }
-  return { labFolders, files, links };
+  return { labFolders, files, links, ...(isWorkspace ? { isWorkspace } : {}) };
+}
+
+/** A folder holds a lab if it has the entry file, or has the lab's name and any file to edit. */
+function holdsLab(folder: string, children: readonly Dirent[], lab: Lab): boolean {
+  const names = lab.slug === basename(folder) ? [lab.entry, ...editableFiles(lab)] : [lab.entry];
+  return children.some((entry) => names.includes(entry.name) && !entry.isDirectory());
+}
+
+function dependsOnCourse(folder: string): boolean {
+  const manifest = readUntrusted(folder, 'package.json', LIMITS.fileBytes);
+  return 'contents' in manifest && manifest.contents.includes('"faultlab"');
 }
 
 /** The labs that a folder may hold. There are several only if its files are ambiguous. */
@@ -116,7 +172,8 @@ function recognise(folder: string, labs: readonly Lab[]): readonly Lab[] {
   if (lstatSync(folder).isSymbolicLink()) return withMatchingName;
   const names = new Set((entriesIn(folder) ?? []).map(({ name }) => name));
   const withEntryFile = labs.filter((lab) => names.has(lab.entry));
-  if (withEntryFile.length <= 1) return withEntryFile;
+  if (withEntryFile.length === 0) return withMatchingName;
+  if (withEntryFile.length === 1) return withEntryFile;
   if (withMatchingName.length === 1 && withEntryFile.includes(withMatchingName[0] as Lab))
     return withMatchingName;
   const own = new Map<string, string>();
@@ -173,13 +230,13 @@ function exportsOf(files: Files, given: readonly string[]): ReadonlySet<string> 
 const skeletonCache = new Map<string, Files>();
 
 /** The skeleton and given files of a lab: name → contents. */
-function filesOf({ slug, given }: Lab): Files {
+function filesOf(lab: Lab): Files {
+  const { slug, given } = lab;
   const cached = skeletonCache.get(slug);
   if (cached) return cached;
-  const skeleton = join(labFolder(slug), 'skeleton');
-  const names = readdirSync(skeleton, { recursive: true, encoding: 'utf8' });
-  const own = names.filter(isSource).map((name) => name.split(sep).join('/'));
-  const files = new Map(own.map((name) => [name, readFileSync(join(skeleton, name), 'utf8')]));
+  const files = new Map<string, string>();
+  for (const name of editableFiles(lab))
+    files.set(name, readFileSync(skeletonFile(slug, name), 'utf8'));
   for (const name of given) files.set(name, readFileSync(givenFile(slug, name), 'utf8'));
   skeletonCache.set(slug, files);
   return files;

@@ -13,7 +13,7 @@ import {
   readSync,
   statSync,
 } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 
 export type FileContents = { readonly contents: Buffer } | { readonly unusable: string };
 
@@ -60,7 +60,7 @@ export function entriesIn(folder: string): readonly Dirent[] | undefined {
  * a symlink on some systems.
  */
 export function firstLinkIn(path: string): string | undefined {
-  const parts = resolve(path).split(sep);
-  const prefixes = parts.map((_, i) => parts.slice(0, i + 1).join(sep)).slice(2);
-  return prefixes.find((at) => lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink());
+  const prefixes: string[] = [];
+  for (let at = resolve(path); at !== dirname(at); at = dirname(at)) prefixes.unshift(at);
+  return prefixes.slice(1).find((at) => lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink());
 }

@@ -8,6 +8,7 @@ import { RSS_BYTES_MAX } from '../../grader/runners/simulation/worker-process.ts
 import { FILE_BYTES_MAX } from '../../grader/sim/disk-request.ts';
 import { EVENTS_MAX } from '../../grader/sim/simulation.ts';
 import { LIMITS } from '../../grader/submission/collect.ts';
+import { ZIP_LIMITS } from '../../grader/submission/unpack.ts';
 import {
   BREAKS,
   CASES,
@@ -35,6 +36,9 @@ function limitsTable(): string {
       ['one of them', mib(LIMITS.fileBytes)],
       ['all of them together', mib(LIMITS.totalBytes)],
       ['nested folders', count(LIMITS.depth)],
+      ['entries of a zip file that a student hands in', count(ZIP_LIMITS.entries)],
+      ['what is unpacked of it', `${count(ZIP_LIMITS.files)} files, ${mib(ZIP_LIMITS.bytes)}`],
+      ['zip files inside one another', count(ZIP_LIMITS.depth)],
       ['a file name', `${NAME_CHARS_MAX} characters`],
       ['a message between nodes', mib(MESSAGE_BYTES_MAX)],
       ['a file on a simulated disk', mib(FILE_BYTES_MAX)],

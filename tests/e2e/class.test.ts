@@ -117,9 +117,9 @@ describe('a class', LONG, () => {
     expect(await lab('compare whole merged', { cwd: cwd() })).toContain('No difference');
   });
 
-  test('a second run looks again only for the two absent students', async () => {
+  test('a second run adds no result', async () => {
     const before = resultLines('whole').length;
     await batch('--out whole');
-    expect(resultLines('whole')).toHaveLength(before + 2);
+    expect(resultLines('whole')).toHaveLength(before);
   });
 });

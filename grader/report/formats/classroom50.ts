@@ -49,7 +49,9 @@ function submittedAt({ submittedAt, platform = {} }: ReportMetadata): string | u
   const tag = /^submit\/(\d{4}-\d\d-\d\dT)(\d\d)-(\d\d)-(\d\dZ)-/.exec(
     platform.SUBMISSION_TAG ?? '',
   );
-  const ms = Date.parse(submittedAt ?? (tag ? `${tag[1]}${tag.slice(2).join(':')}` : ''));
+  const time = submittedAt ?? (tag ? `${tag[1]}${tag.slice(2).join(':')}` : '');
+  // A time without a zone would otherwise be read in that of the machine.
+  const ms = Date.parse(/[T ]\d\d:\d\d(:[\d.]+)?$/.test(time) ? `${time}Z` : time);
   return Number.isNaN(ms) ? undefined : new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
@@ -64,14 +66,18 @@ export const classroom50: ReportFormat = {
       ...platformFieldsOf(metadata),
       score: sumOf(reports, 'earned'),
       'max-score': sumOf(reports, 'points'),
-      tests: rowsOf(reports, metadata).map((row) => ({
-        'test-name': nameOf(row),
-        passed: row.verdict === 'passed',
-        score: row.earned,
-        'max-score': row.points,
-        verdict: row.verdict,
-        ...(row.text === '' ? {} : { output: row.text }),
-      })),
+      tests: rowsOf(reports, metadata).map((row) => {
+        // The schema has no text for the whole result, so the notes go with each failure.
+        const output = [row.text, ...(row.report.notes ?? [])].join('\n');
+        return {
+          'test-name': nameOf(row),
+          passed: row.verdict === 'passed',
+          score: row.earned,
+          'max-score': row.points,
+          verdict: row.verdict,
+          ...(row.text === '' ? {} : { output }),
+        };
+      }),
     });
   },
 };

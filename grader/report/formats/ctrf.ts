@@ -2,7 +2,15 @@
  * Common Test Report Format. It has no scores and forbids unknown keys: points go into `extra`. Its
  * times are required; they are virtual, so that a repeated grading gives the same file.
  */
-import { json, nameOf, type ReportFormat, rowsOf, type ScenarioRow } from './format.ts';
+import {
+  describeProblem,
+  json,
+  nameOf,
+  notesOf,
+  type ReportFormat,
+  rowsOf,
+  type ScenarioRow,
+} from './format.ts';
 
 const STATUS = {
   passed: 'passed',
@@ -17,6 +25,7 @@ export const ctrf: ReportFormat = {
   readers: 'whatever reads the Common Test Report Format',
   write(reports, metadata) {
     const rows = rowsOf(reports, metadata);
+    const notes = notesOf(reports);
     const count = (verdict: ScenarioRow['verdict']) =>
       rows.filter((r) => r.verdict === verdict).length;
     const totalMs = rows.reduce((sum, { result }) => sum + (result?.virtualMs ?? 0), 0);
@@ -40,9 +49,12 @@ export const ctrf: ReportFormat = {
           status: STATUS[row.verdict],
           duration: Math.round(row.result?.virtualMs ?? 0),
           suite: [row.report.lab, `part ${row.part}`],
-          ...(row.text === '' ? {} : { message: row.text.split('\n')[0], trace: row.text }),
+          ...(row.text === ''
+            ? {}
+            : { message: describeProblem(row.report) ?? row.text.split('\n')[0], trace: row.text }),
           extra: { points: row.points, earned: row.earned, virtual: true },
         })),
+        ...(notes.length > 0 ? { extra: { notes } } : {}),
       },
     });
   },

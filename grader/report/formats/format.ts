@@ -4,7 +4,7 @@
  */
 import { createColors } from 'picocolors';
 import type { PartResult, Report, ScenarioResult } from '../../results/report.ts';
-import { sanitize } from '../../results/sanitize.ts';
+import { sanitize, sanitizeLine } from '../../results/sanitize.ts';
 import { explanationLines } from '../explanation.ts';
 import { failureLines, problemLines, type Style } from '../terminal.ts';
 
@@ -16,6 +16,8 @@ export interface ReportMetadata {
   readonly command: string;
   /** The student's name. */
   readonly student?: string;
+  /** The mark in words, such as `80/100 points`, where a course's rules decide it. */
+  readonly mark?: string;
   /** The submission time in ISO 8601, such as the time of a commit. */
   readonly submittedAt?: string;
   /** The platform's environment variables: CLASSROOM, OWNER, COMMIT_URL … */
@@ -61,8 +63,9 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
   return reports.flatMap((report): ScenarioRow[] => {
     const { problems, points } = report;
     if (problems.length > 0) {
-      const text = sanitize(problemLines(problems, style).join('\n'));
-      const failed = { id: '-', title: 'the submission builds', points, earned: 0 };
+      const text = sanitize(unbuiltLines(report, style).join('\n'));
+      const title = isMisplaced(report) ? 'the lab is handed in' : 'the submission builds';
+      const failed = { id: '-', title, points, earned: 0 };
       return [{ report, part: '-', ...failed, verdict: 'failed', text }];
     }
     return report.parts.flatMap((part): ScenarioRow[] => {
@@ -81,6 +84,36 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
       return [...scenarios, ...questions];
     });
   });
+}
+
+/** Whether there was no code to build. Only then does a problem name no file. */
+const isMisplaced = ({ problems }: Report) => problems.every(({ where }) => where === '');
+
+/** Formats why nothing of a submission was run. */
+export function unbuiltLines(report: Report, style: Style): string[] {
+  const [heading = '', ...lines] = problemLines(report.problems, style);
+  const { red, bold } = style.colours;
+  return [
+    isMisplaced(report) ? `${red('✗')} ${bold('there is nothing to grade')}` : heading,
+    ...lines,
+  ];
+}
+
+/** Replaces the notes of a report. */
+export function withNotes({ notes: _, ...report }: Report, notes: readonly string[]): Report {
+  return notes.length > 0 ? { ...report, notes: notes.map((note) => sanitizeLine(note)) } : report;
+}
+
+export const notesOf = (reports: readonly Report[]) => reports.flatMap(({ notes = [] }) => notes);
+
+/** The first problem of a submission that was not run, on one line. */
+export function describeProblem({ problems: [problem] }: Report): string | undefined {
+  if (problem === undefined) return undefined;
+  const { where, text, advice } = problem;
+  return sanitizeLine(
+    `${where === '' ? '' : `${where}: `}${text}${advice ? `. ${advice}` : ''}`,
+    1000,
+  );
 }
 
 /** Presents the questions of a part as one more scenario. */

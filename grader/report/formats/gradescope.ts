@@ -3,7 +3,15 @@
  * format `text`, so that nothing a submission printed is rendered as HTML. Passing tests have no
  * output.
  */
-import { json, nameOf, type ReportFormat, rowsOf, sumOf } from './format.ts';
+import {
+  describeProblem,
+  json,
+  nameOf,
+  notesOf,
+  type ReportFormat,
+  rowsOf,
+  sumOf,
+} from './format.ts';
 
 export const gradescope: ReportFormat = {
   name: 'gradescope',
@@ -12,12 +20,14 @@ export const gradescope: ReportFormat = {
   write(reports, metadata) {
     const rows = rowsOf(reports, metadata);
     const undecided = rows.filter(({ verdict }) => verdict === 'undecided');
+    const summary =
+      undecided.length === 0
+        ? `Graded by Faultlab ${metadata.version}.`
+        : `${undecided.length} of ${rows.length} tests could not be decided, through no fault of yours. Ask for a regrade.`;
+    const problems = reports.flatMap((report) => describeProblem(report) ?? []);
     return json({
       score: sumOf(reports, 'earned'),
-      output:
-        undecided.length === 0
-          ? `Graded by Faultlab ${metadata.version}.`
-          : `${undecided.length} of ${rows.length} tests could not be decided, through no fault of yours. Ask for a regrade.`,
+      output: [...problems, ...notesOf(reports), summary].join('\n'),
       output_format: 'text',
       visibility: 'visible',
       stdout_visibility: 'hidden',

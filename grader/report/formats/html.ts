@@ -1,9 +1,18 @@
 /**
- * A report as one HTML page without scripts: the table of scenarios, the failures, and the
- * student's answers. A batch uses the same page frame for its index.
+ * A report as one HTML page without scripts: the table of parts and scenarios, the failures, and
+ * the student's answers. A batch uses the same frame for the page of the class.
  */
+import type { Report } from '../../results/report.ts';
 import { sanitizeLine } from '../../results/sanitize.ts';
-import { type ReportFormat, rowsOf, sectionsOf, sumOf } from './format.ts';
+import {
+  nameOf,
+  notesOf,
+  type ReportFormat,
+  rowsOf,
+  type ScenarioRow,
+  sectionsOf,
+  sumOf,
+} from './format.ts';
 
 export const escapeHtml = (text: string) =>
   text
@@ -12,13 +21,23 @@ export const escapeHtml = (text: string) =>
     .replaceAll('>', '&gt;')
     .replaceAll('"', '&quot;');
 
+/** One line of untrusted text, as HTML. */
+export const htmlLine = (text: string) => escapeHtml(sanitizeLine(text));
+
 const STYLE = `
-:root { color-scheme: light dark; --line: #8884; --bad: #c2410c; --good: #0f766e; }
-body { font: 16px/1.5 system-ui, sans-serif; max-width: 56rem; margin: 2rem auto; padding: 0 1rem; }
+:root { color-scheme: light dark; --line: #8884; --muted: #5f6672; --bad: #c2410c; --good: #0f766e; --bar: #3b6fb6; }
+@media (prefers-color-scheme: dark) { :root { --muted: #a3a9b5; --bad: #fb923c; --good: #2dd4bf; --bar: #7aa7e6; } }
+body { font: 16px/1.5 system-ui, sans-serif; max-width: 72rem; margin: 2rem auto; padding: 0 1rem; }
+h1, h2, h3 { line-height: 1.25; margin: 2rem 0 .75rem; }
 table { border-collapse: collapse; width: 100%; }
-th, td { text-align: left; padding: .25rem .5rem; border-bottom: 1px solid var(--line); }
-td:last-child, th:last-child { text-align: right; font-variant-numeric: tabular-nums; }
-.passed { color: var(--good); } .failed, .undecided { color: var(--bad); } .blocked { opacity: .7; }
+th, td { text-align: left; vertical-align: baseline; padding: .25rem .5rem; border-bottom: 1px solid var(--line); }
+.scroll { overflow-x: auto; }
+.number { text-align: right; font-variant-numeric: tabular-nums; }
+.number, .name, .passed, .failed, .undecided, .blocked { white-space: nowrap; }
+.part th { background: #8881; }
+.muted, .blocked { color: var(--muted); font-weight: normal; }
+.passed { color: var(--good); } .failed, .undecided { color: var(--bad); }
+.note { border-left: 3px solid var(--bad); padding-left: .75rem; }
 pre { overflow-x: auto; padding: .75rem; border: 1px solid var(--line); border-radius: .4rem; font-size: 13px; }
 `;
 
@@ -30,16 +49,49 @@ const MARK = {
 };
 
 /** Wraps HTML in a page whose content security policy forbids loading or running anything. */
-export function htmlPage(title: string, body: readonly string[]): string {
+export function htmlPage(title: string, body: readonly string[], moreStyle = ''): string {
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   return [
     '<!doctype html>',
     `<html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${policy}">`,
     `<meta name="viewport" content="width=device-width, initial-scale=1"><title>${escapeHtml(title)}</title>`,
-    `<style>${STYLE}</style></head><body>`,
+    `<style>${STYLE}${moreStyle}</style></head><body><main>`,
     ...body,
-    '</body></html>\n',
+    '</main></body></html>\n',
   ].join('\n');
+}
+
+const anchorOf = (title: string) =>
+  title.replace(/[^A-Za-z0-9?]+/g, '-').replace('?', '-questions');
+
+function scenarioRow(row: ScenarioRow): string {
+  const { id, title, verdict, earned, points, text } = row;
+  const label = verdict === 'blocked' ? htmlLine(text) : htmlLine(title);
+  const link =
+    text === '' || verdict === 'blocked'
+      ? label
+      : `<a href="#${anchorOf(nameOf(row))}">${label}</a>`;
+  const cells = [
+    `<td class="${verdict}">${MARK[verdict]}</td>`,
+    `<td class="name">${id === '-' ? '' : htmlLine(id)}</td>`,
+    `<td style="width:100%">${link}</td>`,
+    `<td class="number">${earned}/${points}</td>`,
+  ];
+  return `<tr>${cells.join('')}</tr>`;
+}
+
+function labTable(report: Report, rows: readonly ScenarioRow[]): string[] {
+  const parts = report.parts.flatMap(({ id, title, earned, points }) => [
+    `<tr class="part"><th colspan="3">Part ${htmlLine(id)}: ${htmlLine(title)}</th><th class="number">${earned}/${points}</th></tr>`,
+    ...rows.filter(({ part }) => part === id).map(scenarioRow),
+  ]);
+  return [
+    `<h2>${htmlLine(report.labTitle)} <span class="muted">${htmlLine(report.lab)}</span></h2>`,
+    '<div class="scroll"><table>',
+    ...(parts.length > 0 ? parts : rows.map(scenarioRow)),
+    `<tr><th colspan="3">Points earned</th><th class="number">${report.earned}/${report.points}</th></tr>`,
+    '</table></div>',
+  ];
 }
 
 export const html: ReportFormat = {
@@ -48,22 +100,23 @@ export const html: ReportFormat = {
   readers: 'people: one page without scripts',
   write(reports, metadata) {
     const rows = rowsOf(reports, metadata);
-    const studentName = sanitizeLine(metadata.student ?? 'Faultlab');
-    const title = `${studentName}: ${sumOf(reports, 'earned')}/${sumOf(reports, 'points')} points`;
-    const cells = rows.map(({ report, id, title, verdict, earned, points }) => {
-      const name = escapeHtml(sanitizeLine(title));
-      return `<tr><td class="${verdict}">${MARK[verdict]}</td><td>${report.lab}</td><td>${id}</td><td>${name}</td><td>${earned}/${points}</td></tr>`;
-    });
+    const { student = 'Faultlab', mark } = metadata;
+    const points = mark ?? `${sumOf(reports, 'earned')}/${sumOf(reports, 'points')} points`;
+    const title = `${sanitizeLine(student)}: ${points}`;
     const sections = sectionsOf(reports, metadata).flatMap(({ title, text }) => [
-      `<h2>${escapeHtml(sanitizeLine(title))}</h2>`,
+      `<h3 id="${anchorOf(title)}">${htmlLine(title)}</h3>`,
       `<pre>${escapeHtml(text)}</pre>`,
     ]);
     return htmlPage(title, [
       `<h1>${escapeHtml(title)}</h1>`,
-      '<table><tr><th>Verdict</th><th>Lab</th><th></th><th>Scenario</th><th>Points</th></tr>',
-      ...cells,
-      '</table>',
-      ...sections,
+      ...notesOf(reports).map((note) => `<p class="note">${htmlLine(note)}</p>`),
+      ...reports.flatMap((report) =>
+        labTable(
+          report,
+          rows.filter((row) => row.report === report),
+        ),
+      ),
+      ...(sections.length > 0 ? ['<h2>Details</h2>', ...sections] : []),
     ]);
   },
 };

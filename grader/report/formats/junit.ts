@@ -4,7 +4,7 @@
  */
 import { sanitize, sanitizeLine } from '../../results/sanitize.ts';
 import type { ReportFormat, ScenarioRow } from './format.ts';
-import { rowsOf } from './format.ts';
+import { describeProblem, rowsOf } from './format.ts';
 
 const escapeAttribute = (text: string) =>
   sanitizeLine(text)
@@ -21,7 +21,11 @@ const property = (name: string, value: string | number) =>
 
 function testcase(row: ScenarioRow): string[] {
   const { report, part, id, title, verdict, result, text, points, earned } = row;
-  const message = result?.firstBad?.finding?.rule ?? result?.withheld?.rule ?? text.split('\n')[0];
+  const message =
+    result?.firstBad?.finding?.rule ??
+    result?.withheld?.rule ??
+    describeProblem(report) ??
+    text.split('\n')[0];
   const type = result?.firstBad?.finding?.kind ?? result?.withheld?.kind ?? 'build';
   const outcome = {
     passed: [],
@@ -65,6 +69,9 @@ export const junit: ReportFormat = {
         `      <property name="earned" value="${report.earned}"/>`,
         '    </properties>',
         ...reportRows.flatMap(testcase),
+        ...(report.notes
+          ? [`    <system-out>${escapeContent(report.notes.join('\n'))}</system-out>`]
+          : []),
         '  </testsuite>',
       ];
     });

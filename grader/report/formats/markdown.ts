@@ -1,6 +1,6 @@
 /** A report as Markdown: a table of scenarios, each failure as on the terminal, and the answers. */
 import { sanitizeLine } from '../../results/sanitize.ts';
-import { type ReportFormat, rowsOf, sectionsOf, sumOf } from './format.ts';
+import { notesOf, type ReportFormat, rowsOf, sectionsOf, sumOf } from './format.ts';
 
 const MARK = { passed: '✓', failed: '✗', undecided: '?', blocked: '–' } as const;
 
@@ -31,6 +31,7 @@ export const markdown: ReportFormat = {
     return [
       `# ${metadata.student === undefined ? 'Faultlab' : escapeInline(metadata.student)}: ${total} points`,
       '',
+      ...notesOf(reports).flatMap((note) => [`> ${escapeInline(note)}`, '']),
       '| | Lab | | Scenario | Points |',
       '|---|---|---|---|---|',
       ...table,

@@ -1,0 +1,82 @@
+/**
+ * Lists the students of a batch whom the instructor should look at before the marks go out: those
+ * without a mark, and those whose mark rests on something else than the code that they handed in.
+ */
+import { hasUndecided, type MarkedResult } from '../../grader/course/marks.ts';
+import { describeMissingPoints } from '../../grader/course/missing-points.ts';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
+import { wrap } from '../../grader/results/text.ts';
+import type { Ui } from '../terminal/ui.ts';
+
+interface Group {
+  readonly heading: string;
+  readonly includes: (marked: MarkedResult) => boolean;
+  /** @default why points are missing */
+  readonly describe?: (marked: MarkedResult) => string;
+  readonly todo?: string;
+  /** The exit code of a batch in which this group is not empty. @default 0 */
+  readonly exitCode?: number;
+}
+
+/** A submission that was graded and failed a scenario is in none of these. */
+const GROUPS: readonly Group[] = [
+  {
+    heading: 'with files that no lab can use, which were left out',
+    includes: ({ result }) => result.leftOut !== undefined,
+    describe: ({ result }) => sanitizeLine(result.leftOut?.join(', ') ?? '', 200),
+  },
+  {
+    heading: 'with a note on which files were graded',
+    includes: ({ result }) => result.report?.notes !== undefined,
+    describe: ({ result }) => result.report?.notes?.join(' ') ?? '',
+  },
+  {
+    heading: 'marked as late by Canvas, which gives no time',
+    includes: ({ student }) => student.isMarkedLate === true && student.submittedAt === undefined,
+    describe: () => 'nothing is deducted',
+    todo: 'leave it to the late policy of Canvas, or add a column submitted_at',
+  },
+  {
+    heading: 'with 0 points, as nothing could be run',
+    includes: ({ result }) => (result.report?.problems.length ?? 0) > 0,
+  },
+  {
+    heading: 'without a submission',
+    includes: ({ result }) => result.cause === 'absent',
+  },
+  {
+    heading: 'could not be graded, and have no points yet',
+    includes: ({ result: { report, cause = 'submission' } }) => !report && cause === 'submission',
+    exitCode: 2,
+  },
+  {
+    heading: 'not graded through a fault of the grader or the machine',
+    includes: ({ result }) => result.cause === 'grader',
+    todo: 'run the same command again',
+    exitCode: 3,
+  },
+  {
+    heading: 'undecided, through no fault of their own, and without a mark',
+    includes: ({ result: { report } }) => report !== undefined && hasUndecided(report),
+    todo: 'run the same command with --redo undecided',
+    exitCode: 3,
+  },
+];
+
+/** Prints the groups, and returns the exit code of the batch. */
+export function listAttention(ui: Ui, marked: readonly MarkedResult[]): number {
+  let worst = 0;
+  for (const { heading, includes, describe, todo, exitCode = 0 } of GROUPS) {
+    const members = marked.filter(includes);
+    if (members.length === 0) continue;
+    worst = Math.max(worst, exitCode);
+    ui.out(`${members.length} ${heading}:`);
+    for (const member of members) {
+      const text = describe?.(member) ?? describeMissingPoints(member.result);
+      const [first = '', ...rest] = wrap(`- ${sanitizeLine(member.student.name)}: ${text}`, 76);
+      ui.out(`  ${first}`, ...rest.map((line) => `    ${line}`));
+    }
+    if (todo !== undefined) ui.out(`  do: ${todo}`);
+  }
+  return worst;
+}

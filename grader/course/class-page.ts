@@ -1,0 +1,238 @@
+/**
+ * The page of a class, for the instructor: who needs attention, the spread of marks, what most
+ * students get wrong, and everybody's mark. It has no scripts, and withholds no seed.
+ */
+import { createColors } from 'picocolors';
+import { escapeHtml, htmlLine, htmlPage } from '../report/formats/html.ts';
+import { failureLines } from '../report/terminal.ts';
+import { sanitize } from '../results/sanitize.ts';
+import { plural } from '../results/text.ts';
+import type { Gradebook } from './gradebook.ts';
+import { gradedFolder } from './graded-files.ts';
+import { groupBy } from './group-by.ts';
+import { describeLateness, formatMark, type MarkedResult } from './marks.ts';
+import { describeMissingPoints } from './missing-points.ts';
+import { NO_LAB } from './results.ts';
+import {
+  compareNames,
+  exampleOf,
+  type Failure,
+  failuresByRule,
+  findingOf,
+  type Spread,
+  scenarioStatistics,
+  spreadOf,
+  studentsIn,
+} from './statistics.ts';
+import type { Student } from './student.ts';
+
+interface ClassPageOptions {
+  readonly out: string;
+  readonly marked: readonly MarkedResult[];
+  readonly gradebook?: Gradebook | undefined;
+  readonly command: string;
+}
+
+/** How many scenarios and rules are shown. `scenarios.csv` has all scenarios. */
+const RANKED_MAX = 8;
+
+const STYLE = `
+body { max-width: 68rem; }
+.figures { display: flex; flex-wrap: wrap; gap: .5rem 2.5rem; margin: 1rem 0; }
+.figures dt { color: var(--muted); font-size: .85rem; }
+.figures dd { margin: 0; font-size: 1.5rem; font-variant-numeric: tabular-nums; }
+.histogram { display: flex; gap: 4px; max-width: 46rem; margin: 0; padding: 0; list-style: none; }
+.histogram li { flex: 1; min-width: 0; display: flex; flex-direction: column; justify-content: end; text-align: center; font-size: .8rem; }
+.histogram i { background: var(--bar); border-radius: 3px 3px 0 0; }
+.histogram small { border-top: 1px solid var(--line); color: var(--muted); font-size: min(.8rem, 2.2vw); }
+details { border-bottom: 1px solid var(--line); }
+summary { display: flex; gap: .75rem; align-items: baseline; padding: .3rem 0; cursor: pointer; }
+summary::before { content: "▸"; color: var(--muted); }
+details[open] summary::before { content: "▾"; }
+summary .what { flex: 1; }
+summary .share { flex: 0 0 min(8rem, 15vw); height: .6rem; background: var(--line); }
+summary .share i { display: block; height: 100%; background: var(--bad); }
+summary .number { min-width: 4.5rem; }
+td.remarks { font-size: .85rem; min-width: 18rem; }
+`;
+
+const nameOf = ({ name, fullName }: Student) => fullName || name;
+
+export function classPage(options: ClassPageOptions): string {
+  const marked = options.marked.toSorted((a, b) =>
+    compareNames(nameOf(a.student), nameOf(b.student)),
+  );
+  const labs = [...groupBy(marked, ({ result }) => (result.lab === NO_LAB ? [] : [result.lab]))];
+  const count = (results: readonly MarkedResult[]) =>
+    new Set(results.map(({ student }) => student)).size;
+  const withMark = count(marked.filter(({ mark }) => mark));
+  return htmlPage(
+    'Results of the class',
+    [
+      '<h1>Results of the class</h1>',
+      `<p>${plural(count(marked), 'student')}, ${withMark} with a mark. <span class="muted">This page is for the staff: it shows everybody’s marks, and hidden seeds.</span></p>`,
+      ...withoutMarkSection(marked.filter(({ mark }) => !mark)),
+      ...labs
+        .sort(([a], [b]) => compareNames(a, b))
+        .flatMap(([lab, results]) => labSection(lab, results, options)),
+    ],
+    STYLE,
+  );
+}
+
+function withoutMarkSection(results: readonly MarkedResult[]): string[] {
+  if (results.length === 0) return [];
+  const absent = results.filter(({ result }) => result.cause === 'absent');
+  const items = results
+    .filter((each) => !absent.includes(each))
+    .map(
+      (each) => `<li>${studentLink(each)}: ${htmlLine(describeMissingPoints(each.result))}</li>`,
+    );
+  const names = absent.map(({ student }) => htmlLine(nameOf(student))).join(' · ');
+  return [
+    '<h2>Without a mark</h2><ul>',
+    ...items,
+    ...(absent.length > 0 ? [`<li>Nothing handed in: ${names}</li>`] : []),
+    '</ul>',
+  ];
+}
+
+function studentLink({ student, result }: MarkedResult): string {
+  const name = htmlLine(nameOf(student));
+  const page = `students/${encodeURIComponent(student.name)}/${encodeURIComponent(result.lab)}.html`;
+  return result.report ? `<a href="${page}">${name}</a>` : name;
+}
+
+function labSection(lab: string, results: readonly MarkedResult[], options: ClassPageOptions) {
+  const reports = results.flatMap(({ result }) => result.report ?? []);
+  const spread = spreadOf(results);
+  const runCount = reports.filter(({ problems }) => problems.length === 0).length;
+  const scenarios = scenarioStatistics(results).map(({ id, title, run, failures }) => {
+    return { label: `<b>${htmlLine(id)}</b> ${htmlLine(title)}`, outOf: run, failures };
+  });
+  const rules = failuresByRule(results).map((failures) => {
+    const example = exampleOf(failures);
+    const rule = example && findingOf(example)?.rule;
+    return { label: htmlLine(rule ?? ''), outOf: runCount, failures };
+  });
+  return [
+    `<h2>${htmlLine(reports[0]?.labTitle ?? '')} <span class="muted">${htmlLine(lab)}</span></h2>`,
+    ...(spread ? spreadSection(spread, reports[0]?.points ?? 0) : []),
+    ...ranking('Scenarios that most students fail', scenarios, (failure) =>
+      runOf(lab, failure, options),
+    ),
+    ...ranking('Rules that most students break', rules, (failure) => runOf(lab, failure, options)),
+    '<h3>Marks</h3>',
+    ...marksTable(results, options.gradebook),
+  ];
+}
+
+const rounded = (value: number) => String(Math.round(10 * value) / 10);
+
+function spreadSection({ count, mean, median, min, max, bins }: Spread, outOf: number): string[] {
+  const figures = {
+    marks: count,
+    mean: rounded(mean),
+    median: rounded(median),
+    lowest: min,
+    highest: max,
+  };
+  const bars = bins.map((students, i) => {
+    const height = (6 * students) / Math.max(...bins);
+    const label = rounded((outOf * i) / 10) + (i < 10 ? '+' : '');
+    return `<li>${students || ''}<i style="height:${height.toFixed(2)}rem"></i><small>${label}</small></li>`;
+  });
+  return [
+    '<dl class="figures">',
+    ...Object.entries(figures).map(
+      ([name, value]) => `<div><dt>${name}</dt><dd>${value}</dd></div>`,
+    ),
+    '</dl><ol class="histogram" aria-label="Students by mark">',
+    ...bars,
+    '</ol>',
+  ];
+}
+
+interface RankedItem {
+  /** HTML. */
+  readonly label: string;
+  /** How many students could have failed. */
+  readonly outOf: number;
+  readonly failures: readonly Failure[];
+}
+
+function ranking(
+  heading: string,
+  items: readonly RankedItem[],
+  runText: (failure: Failure) => string,
+) {
+  const rows = items
+    .map((item) => ({ ...item, students: studentsIn(item.failures) }))
+    .sort((a, b) => b.students.length - a.students.length)
+    .slice(0, RANKED_MAX)
+    .flatMap(({ label, outOf, failures, students }) => {
+      const example = exampleOf(failures);
+      if (example === undefined) return [];
+      const share = `<span class="share"><i style="width:${Math.round((100 * students.length) / outOf)}%"></i></span>`;
+      return [
+        `<details><summary><span class="what">${label}</span>${share}<span class="number">${students.length} of ${outOf}</span></summary>`,
+        `<pre>${escapeHtml(runText(example))}</pre>`,
+        `<p class="muted">This run is from ${htmlLine(nameOf(example.student))}. All: ${students.map((each) => htmlLine(nameOf(each))).join(' · ')}</p></details>`,
+      ];
+    });
+  return rows.length > 0 ? [`<h3>${heading}</h3>`, ...rows] : [];
+}
+
+/** The failure as the terminal shows it, with a command that replays it on the student's code. */
+function runOf(
+  lab: string,
+  { student, scenario }: Failure,
+  { out, command }: ClassPageOptions,
+): string {
+  const folder = gradedFolder(out, student.name, lab).replaceAll('\\', '/');
+  const replayArguments = `--submission ${shellWord(folder)}`;
+  const style = { colours: createColors(false), command, replayArguments };
+  return sanitize(failureLines(lab, scenario, style).join('\n'));
+}
+
+/** Prefers double quotes, which Windows knows too, unless a shell would expand something in them. */
+function shellWord(text: string): string {
+  if (/^[\w./:@+-]+$/.test(text)) return text;
+  return /["$`!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
+}
+
+function marksTable(results: readonly MarkedResult[], gradebook: Gradebook | undefined): string[] {
+  const parts =
+    results.find(({ result }) => result.report?.parts.length)?.result.report?.parts ?? [];
+  const hasOtherMarks = results.some((each) => gradebook?.otherMarks.has(each));
+  const number = (text: string | number, tag = 'td') => `<${tag} class="number">${text}</${tag}>`;
+  const head = [
+    '<th>Student</th>',
+    number('Mark', 'th'),
+    hasOtherMarks ? number('Gradebook', 'th') : '',
+    ...parts.map(({ id, points }) =>
+      number(`${htmlLine(id)} <span class="muted">/${points}</span>`, 'th'),
+    ),
+    '<th>Remarks</th>',
+  ];
+  const rows = results.map((each) => {
+    const { student, result, mark } = each;
+    const login = student.fullName && student.fullName !== student.name ? student.name : '';
+    const remarks = [
+      describeLateness(each),
+      ...(result.report?.notes ?? []),
+      describeMissingPoints(result),
+    ];
+    const cells = [
+      `<td class="name">${studentLink(each)} <span class="muted">${htmlLine(login)}</span></td>`,
+      number(`<b>${formatMark(mark)}</b>`),
+      hasOtherMarks ? number(htmlLine(gradebook?.otherMarks.get(each) ?? formatMark(mark))) : '',
+      ...parts.map(({ id }) =>
+        number(result.report?.parts.find((part) => part.id === id)?.earned ?? '–'),
+      ),
+      `<td class="remarks">${remarks.filter(Boolean).map(htmlLine).join('<br>')}</td>`,
+    ];
+    return `<tr>${cells.join('')}</tr>`;
+  });
+  return [`<div class="scroll"><table><tr>${head.join('')}</tr>`, ...rows, '</table></div>'];
+}

@@ -1,0 +1,84 @@
+/**
+ * One view of a download, whether it is a folder or still a zip file. Nothing is unpacked here, so
+ * a shard unpacks only its own students, and one student's huge file costs the others nothing.
+ */
+import { readFileSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { entriesIn } from '../submission/read.ts';
+import { isZip, listZip, readZip, type ZipEntry } from '../submission/zip.ts';
+
+/** A file or folder of a download. */
+export interface Item {
+  readonly name: string;
+  readonly type: 'file' | 'folder' | 'link';
+  /** The absolute path. Inside a zip file, it continues the path of that file and is only shown. */
+  readonly path: string;
+  /** For an item inside a zip file: its entries, with paths relative to the item. */
+  readonly inZip?: { readonly file: string; readonly entries: readonly ZipEntry[] };
+}
+
+/** A class of 500 that hands in whole repositories stays below this. */
+export const DOWNLOAD_ENTRIES_MAX = 1_000_000;
+
+/** The folder or zip file that a user has named, which may be a link; undefined for all else. */
+export function downloadAt(path: string): Item | undefined {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  const item = { name: basename(resolve(path)), path: resolve(path) };
+  if (stats?.isDirectory()) return { ...item, type: 'folder' };
+  return stats?.isFile() && isZip(path) ? { ...item, type: 'file' } : undefined;
+}
+
+export const canList = ({ type, name, inZip }: Item) =>
+  type === 'folder' || (type === 'file' && isZip(name) && inZip === undefined);
+
+/** The items in a folder or zip file, by name, without hidden ones. @throws {ZipError} */
+export async function itemsIn(parent: Item): Promise<readonly Item[]> {
+  const { path, type, inZip } = parent;
+  const items =
+    type === 'folder' && inZip === undefined
+      ? itemsOnDisk(path)
+      : itemsInZip(
+          path,
+          inZip ?? { file: path, entries: await listZip(path, DOWNLOAD_ENTRIES_MAX) },
+        );
+  return items
+    .filter(({ name }) => !/^\.|^(__MACOSX|node_modules)$/.test(name))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Leaves out the results of earlier batches, which have a folder for each student too. */
+function itemsOnDisk(folder: string): Item[] {
+  return (entriesIn(folder) ?? []).flatMap((entry): Item[] => {
+    const item = { name: entry.name, path: join(folder, entry.name) };
+    if (entry.isSymbolicLink()) return [{ ...item, type: 'link' }];
+    if (entry.isFile()) return [{ ...item, type: 'file' }];
+    const isResults = entriesIn(item.path)?.some(({ name }) => name === 'results.jsonl');
+    return entry.isDirectory() && !isResults ? [{ ...item, type: 'folder' }] : [];
+  });
+}
+
+function itemsInZip(path: string, { file, entries }: NonNullable<Item['inZip']>): Item[] {
+  const byName = new Map<string, { type: Item['type']; entries: ZipEntry[] }>();
+  for (const entry of entries) {
+    const [name = '', ...rest] = entry.path.split('/');
+    const item = byName.get(name) ?? { type: rest.length > 0 ? 'folder' : entry.type, entries: [] };
+    if (rest.length > 0) item.entries.push({ ...entry, path: rest.join('/') });
+    else if (item.type !== 'folder') item.entries.push(entry);
+    byName.set(name, item);
+  }
+  return [...byName].map(([name, { type, entries }]) => ({
+    name,
+    type,
+    path: join(path, name),
+    inZip: { file, entries },
+  }));
+}
+
+/** The contents of a file; undefined if it is larger than `bytesMax`. @throws {ZipError} */
+export async function readItem(item: Item, bytesMax: number): Promise<Buffer | undefined> {
+  const { path, inZip } = item;
+  if (inZip === undefined) return statSync(path).size > bytesMax ? undefined : readFileSync(path);
+  const [entry] = inZip.entries;
+  if (entry === undefined || entry.bytes > bytesMax) return undefined;
+  return readZip(inZip.file, (read) => read(entry));
+}

@@ -1,0 +1,81 @@
+/**
+ * Brings one hand-in into a folder of its own: out of the download's zip file, away from the files
+ * of other students, and under the names that the student gave.
+ */
+import { mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { sanitizeLine } from '../results/sanitize.ts';
+import { Unpacker } from '../submission/unpack.ts';
+import { groupBy } from './group-by.ts';
+import type { HandIn, LooseFile } from './student.ts';
+
+export interface GatheredHandIn {
+  readonly folder: string;
+  /** Sentences about earlier uploads that were passed over. */
+  readonly notes: readonly string[];
+}
+
+/** @param scratch an empty folder @throws {ZipError} */
+export async function gatherHandIn(
+  handIn: Extract<HandIn, { type: 'folder' | 'files' }>,
+  scratch: string,
+): Promise<GatheredHandIn> {
+  const folder = join(scratch, 'hand-in');
+  if (handIn.type === 'files') {
+    return { folder, notes: await gatherFiles(handIn.files, folder, join(scratch, 'uploads')) };
+  }
+  const { path, inZip } = handIn.item;
+  if (inZip === undefined) return { folder: path, notes: [] };
+  await new Unpacker().unpack(inZip.file, inZip.entries, folder);
+  return { folder, notes: [] };
+}
+
+async function gatherFiles(files: readonly LooseFile[], to: string, staging: string) {
+  const unpacker = new Unpacker();
+  for (const folder of [to, staging]) mkdirSync(folder);
+  const staged = files.map((file, i) => ({
+    ...file,
+    stagedName: `${i}${posix.extname(file.name)}`,
+  }));
+  for (const { item, stagedName } of staged) {
+    const { path, inZip } = item;
+    const entries = inZip?.entries.map((entry) => ({ ...entry, path: stagedName })) ?? [];
+    if (inZip) await unpacker.unpack(inZip.file, entries, staging);
+    else unpacker.copy(path, join(staging, stagedName));
+  }
+  const code = staged
+    .filter(({ name }) => posix.extname(name) === '.ts')
+    .map(({ stagedName }) => readFileSync(join(staging, stagedName), 'utf8'))
+    .join('\n');
+  const latestFirst = staged.toSorted(
+    (a, b) =>
+      (b.attachmentId ?? 0) - (a.attachmentId ?? 0) ||
+      b.name.length - a.name.length ||
+      (b.name < a.name ? -1 : 1),
+  );
+  const notes: string[] = [];
+  for (const [name, [latest, ...earlier]] of groupBy(latestFirst, (file) => [
+    originalName(file, code),
+  ])) {
+    if (latest === undefined || /^\.*$/.test(name)) continue;
+    renameSync(join(staging, latest.stagedName), join(to, name));
+    if (earlier.length === 0) continue;
+    const passedOver = earlier.map((file) => file.name).join(', ');
+    notes.push(sanitizeLine(`The latest upload, ${latest.name}, was graded, not ${passedOver}.`));
+  }
+  return notes;
+}
+
+/** What Canvas appends to a name that the student has used before: `-1`, and later a UUID. */
+const CANVAS_SUFFIX = /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\d+)$/;
+
+/** Removes the suffixes of Canvas, but not from a `phase-2.ts` that the student's code imports. */
+function originalName({ name, attachmentId }: LooseFile, code: string): string {
+  if (attachmentId === undefined) return name;
+  const { ext } = posix.parse(name);
+  const isImported = (stem: string) =>
+    ["'", '"', '.'].some((end) => code.includes(`./${stem}${end}`));
+  let stem = posix.parse(name).name;
+  while (CANVAS_SUFFIX.test(stem) && !isImported(stem)) stem = stem.replace(CANVAS_SUFFIX, '');
+  return stem + ext;
+}

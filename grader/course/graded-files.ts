@@ -1,0 +1,42 @@
+/**
+ * Keeps the files of each submission that failed a scenario, as they were graded. The download may
+ * be a zip file or be gone, and a run can be shown only with the code that made it.
+ */
+import { cpSync, existsSync, rmSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import type { Lab } from '../lab/lab.ts';
+import { isGraderFixture } from '../os/paths.ts';
+import type { Report } from '../results/report.ts';
+import type { SubmissionCopy } from '../submission/copy.ts';
+
+const FOLDER = 'graded-files';
+
+/** The labs that a submission builds on lie next to this folder, as they do in `work/`. */
+export const gradedFolder = (out: string, student: string, lab: string) =>
+  join(out, FOLDER, lab, student, lab);
+
+export function keepGradedFiles(
+  out: string,
+  {
+    student,
+    lab,
+    copy,
+    report,
+  }: { student: string; lab: Lab; copy: SubmissionCopy; report: Report },
+): void {
+  const folder = gradedFolder(out, student, lab.slug);
+  rmSync(join(folder, '..'), { recursive: true, force: true });
+  if (report.verdict !== 'failed' || report.problems.length > 0) return;
+  cpSync(copy.folder, folder, { recursive: true });
+  for (const [slug, from] of Object.entries(copy.uses)) {
+    const isOwn = relative(copy.folder, from) === join('..', slug);
+    const filter = (path: string) => isOwn || !isGraderFixture(relative(from, path));
+    cpSync(from, join(folder, '..', slug), { recursive: true, filter });
+  }
+}
+
+/** Copies the files that a shard has kept into the merged results. */
+export function mergeGradedFiles(shard: string, out: string): void {
+  const from = join(shard, FOLDER);
+  if (existsSync(from)) cpSync(from, join(out, FOLDER), { recursive: true });
+}

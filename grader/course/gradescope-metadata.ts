@@ -1,0 +1,56 @@
+/** Reads who handed in each folder of a Gradescope export, and when. Its names tell neither. */
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { decodeText } from '../os/files.ts';
+import { type Item, readItem } from './download.ts';
+import { RosterError } from './roster-error.ts';
+
+const FILE = 'submission_metadata.yml';
+const BYTES_MAX = 256 * 1024 * 1024;
+const DOWNLOAD_AGAIN = 'download it again, or take it away';
+
+const text = z
+  .union([z.string(), z.number()])
+  .nullish()
+  .transform((value) => String(value ?? ''));
+const submitter = z
+  .object({ ':name': text, ':sid': text, ':email': text })
+  .transform((fields) => ({ name: fields[':name'], sid: fields[':sid'], email: fields[':email'] }));
+const submission = z
+  .object({ ':submitters': z.array(submitter).default([]), ':created_at': text })
+  .transform((fields) => ({ submitters: fields[':submitters'], createdAt: fields[':created_at'] }));
+
+export type GradescopeSubmission = z.infer<typeof submission>;
+
+/** The submissions by the names of their folders. @throws {RosterError} */
+export async function readGradescopeMetadata(
+  items: readonly Item[],
+): Promise<ReadonlyMap<string, GradescopeSubmission>> {
+  const file = items.find(({ name, type }) => name === FILE && type === 'file');
+  if (file === undefined) return new Map();
+  const bytes = await readItem(file, BYTES_MAX);
+  if (bytes === undefined) {
+    const todo = 'take it away, and use the CSV file of "Download Grades" as the roster';
+    throw new RosterError(`${file.path} is larger than ${BYTES_MAX / 2 ** 20} MiB`, todo);
+  }
+  let document: unknown;
+  try {
+    document = parse(withoutResults(decodeText(bytes)), { logLevel: 'error' });
+  } catch (error) {
+    const [reason] = (error as Error).message.split('\n');
+    throw new RosterError(`${file.path} is damaged: ${reason}`, DOWNLOAD_AGAIN);
+  }
+  const parsed = z.record(z.string(), submission).safeParse(document ?? {});
+  if (parsed.success) return new Map(Object.entries(parsed.data));
+  throw new RosterError(`${file.path} is damaged: it lists no submitters`, DOWNLOAD_AGAIN);
+}
+
+/** Drops the autograder's output for every attempt, which is nearly all of the file. */
+function withoutResults(yaml: string): string {
+  let isInResults = false;
+  const lines = yaml.split('\n').filter((line) => {
+    if (/^( {2}:|\S)/.test(line)) isInResults = /^ {2}:(results|history):/.test(line);
+    return !isInResults;
+  });
+  return lines.join('\n');
+}

@@ -1,0 +1,100 @@
+/**
+ * Finds the download of a class: the folder that was named, or else the one folder or zip file in
+ * it that has hand-ins of these students. If there are several, the user has to choose.
+ */
+import { ZipError } from '../submission/zip.ts';
+import { canList, type Item, itemsIn } from './download.ts';
+import { readGradescopeMetadata } from './gradescope-metadata.ts';
+import { handInsOf } from './hand-ins.ts';
+import type { Id, StudentKeys } from './keys.ts';
+import { type Matches, matchStudents } from './matching.ts';
+
+/** A folder or zip file that was searched. */
+export interface Place extends Matches {
+  readonly path: string;
+  readonly items: readonly Item[];
+  /** Why it could not be opened, worded to follow its name. */
+  readonly trouble?: string;
+}
+
+export type Location =
+  /** `twins` are zip files that were passed over, since the place has all their names. */
+  | { readonly type: 'found'; readonly place: Place; readonly twins: readonly string[] }
+  | { readonly type: 'several'; readonly places: readonly Place[] }
+  | { readonly type: 'nowhere'; readonly places: readonly Place[] };
+
+/** Archives and `gh classroom clone` wrap the hand-ins in a folder, and file managers add one. */
+const WRAPPERS_MAX = 3;
+
+export async function listHandIns(items: readonly Item[], rosterIds: ReadonlySet<Id> = new Set()) {
+  return handInsOf(items, { rosterIds, gradescope: await readGradescopeMetadata(items) });
+}
+
+export interface LocateOptions {
+  /** Whether the user has named `base`, so that hand-ins in it are the ones that are meant. */
+  readonly isExplicit: boolean;
+  /** The path of the roster, whose name may resemble a hand-in's. */
+  readonly roster: string;
+}
+
+/** @throws {ZipError | RosterError} if `base` itself cannot be read */
+export async function locateClass(
+  students: readonly StudentKeys[],
+  base: Item,
+  { isExplicit, roster }: LocateOptions,
+): Promise<Location> {
+  const rosterIds = new Set(students.flatMap(({ ids }) => ids));
+  const search = async (parent: Item): Promise<Place> => {
+    const items = (await itemsIn(parent)).filter(({ path }) => path !== roster);
+    const matches = matchStudents(students, await listHandIns(items, rosterIds));
+    return { ...matches, path: parent.path, items };
+  };
+  const direct = await search(base);
+  if (hasMatches(direct) && isExplicit) return { type: 'found', place: direct, twins: [] };
+  // A stray file beside the roster must not hide the download, but folders there are the class.
+  const hasFolders = [...direct.byStudent.values()].some(({ handIn }) => handIn.type === 'folder');
+  const inner: { place: Place; item: Item }[] = [];
+  for (const item of containersIn(direct)) {
+    if (!hasFolders || item.type === 'file')
+      inner.push({ item, place: await searchWrapped(item, search) });
+  }
+  const all = [{ item: base, place: direct }, ...inner];
+  const found = all.filter(({ place }) => hasMatches(place));
+  const unpacked = found.filter(({ item }) => item.type === 'folder').map(({ place }) => place);
+  const twins = found.filter(
+    ({ item, place }) => item.type === 'file' && unpacked.some((other) => hasAllOf(other, place)),
+  );
+  const places = found.filter((each) => !twins.includes(each)).map(({ place }) => place);
+  const [place] = places;
+  if (place === undefined) return { type: 'nowhere', places: all.map((each) => each.place) };
+  if (places.length > 1) return { type: 'several', places };
+  return { type: 'found', place, twins: twins.map(({ item }) => item.name) };
+}
+
+const hasMatches = ({ byStudent }: Place) => byStudent.size > 0;
+
+function hasAllOf(place: Place, other: Place): boolean {
+  const names = new Set(place.items.map(({ name }) => name.normalize('NFC')));
+  return other.items.every(({ name }) => names.has(name.normalize('NFC')));
+}
+
+/** The folders and zip files that are no hand-in of these students. */
+const containersIn = ({ unclaimed }: Place): Item[] =>
+  unclaimed.flatMap(({ items }) => items.filter(canList));
+
+async function searchWrapped(item: Item, search: (item: Item) => Promise<Place>): Promise<Place> {
+  try {
+    const outermost = await search(item);
+    let place = outermost;
+    for (let depth = 0; depth < WRAPPERS_MAX && !hasMatches(place); depth++) {
+      const [only, ...others] = place.items.filter(({ type }) => type === 'folder');
+      if (only === undefined || others.length > 0) break;
+      place = await search(only);
+    }
+    return hasMatches(place) ? place : outermost;
+  } catch (error) {
+    if (!(error instanceof ZipError)) throw error;
+    const nothing = { byStudent: new Map(), unclaimed: [], items: [] };
+    return { ...nothing, path: error.file, trouble: error.message };
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Chooses the column of a roster that takes the marks of each lab. A mark in another assignment's
+ * column would replace a right one, so a column is taken only if nothing else can be meant.
+ */
+import { meaningOf, normalizeHeader } from './columns.ts';
+import { CANVAS_ASSIGNMENT } from './platforms.ts';
+import type { Roster } from './roster.ts';
+import { RosterError } from './roster-error.ts';
+
+export interface GradedLab {
+  readonly slug: string;
+  readonly title: string;
+  readonly points: number;
+}
+
+/** A column that the user has named, for one lab or else for the sum of all others. */
+export interface ColumnChoice {
+  readonly lab?: string;
+  readonly header: string;
+}
+
+export interface MarkColumn {
+  readonly header: string;
+  /** The labs whose marks are added up. */
+  readonly labs: readonly GradedLab[];
+  /** What full points are worth there. Marks are scaled to it. */
+  readonly maximum: number;
+  /** Whether the roster lacks this column. */
+  readonly isNew: boolean;
+}
+
+type Sheet = Pick<Roster, 'table' | 'kind' | 'students'>;
+
+/** Finds a column by its header, or by the title in a header of Canvas. @throws {RosterError} */
+export function columnNamed(sheet: Sheet, name: string): string {
+  const headers = markHeadersOf(sheet);
+  const isNamed = (header: string) => normalizeHeader(titleOf(header)) === normalizeHeader(name);
+  const [only, ...others] = headers.includes(name) ? [name] : headers.filter(isNamed);
+  if (only !== undefined && others.length === 0) return only;
+  throw new RosterError(
+    `--column ${JSON.stringify(name)} names ${only ? 'several columns' : 'no column for marks'} of the roster`,
+    headers.length > 0 ? `give one of ${quoted(headers)}` : 'leave --column out',
+  );
+}
+
+/** @throws {RosterError} if the user has to choose, or a maximum is no number */
+export function markColumnsOf(
+  sheet: Sheet,
+  labs: readonly GradedLab[],
+  choices: readonly ColumnChoice[],
+): MarkColumn[] {
+  const labsByHeader = new Map<string, GradedLab[]>();
+  for (const lab of labs) {
+    const choice =
+      choices.find((each) => each.lab === lab.slug) ?? choices.find((each) => !each.lab);
+    const header = choice?.header ?? headerFor(sheet, lab, labs);
+    labsByHeader.set(header, [...(labsByHeader.get(header) ?? []), lab]);
+  }
+  return [...labsByHeader].map(([header, summed]) => {
+    const isNew = !sheet.table.header.includes(header);
+    const points = summed.reduce((sum, lab) => sum + lab.points, 0);
+    return { header, labs: summed, isNew, maximum: (!isNew && maximumOf(sheet, header)) || points };
+  });
+}
+
+function headerFor(sheet: Sheet, lab: GradedLab, labs: readonly GradedLab[]): string {
+  const { kind, students } = sheet;
+  if (kind?.assignment) {
+    if (labs.length === 1) return kind.assignment.mark;
+    throw new RosterError(
+      `the roster has one column for marks, and ${labs.length} labs were graded: ${labs.map(({ slug }) => slug).join(', ')}`,
+      `choose one with --lab, or add them up with --column ${JSON.stringify(kind.assignment.mark)}`,
+    );
+  }
+  const headers = markHeadersOf(sheet);
+  const subjects = [lab.slug, lab.title].map(subjectOf).filter(Boolean);
+  const named = headers.filter((header) => subjects.includes(subjectOf(titleOf(header))));
+  if (named.length > 1) {
+    throw new RosterError(
+      `several columns could be that of ${lab.slug}: ${quoted(named)}`,
+      `choose one, as in --column ${JSON.stringify(`${lab.slug}=${named[0]}`)}`,
+    );
+  }
+  const isOnlyAssignment = kind?.platform === 'canvas' && headers.length === 1 && labs.length === 1;
+  const unused = headers.filter((header) => students.every(({ columns }) => !columns[header]));
+  return named[0] ?? (isOnlyAssignment ? unused[0] : undefined) ?? lab.slug;
+}
+
+/** The columns that can take marks. */
+function markHeadersOf({ table, kind }: Sheet): readonly string[] {
+  if (kind?.assignment) return [kind.assignment.mark];
+  return table.header.filter((header) =>
+    kind?.platform === 'canvas' ? CANVAS_ASSIGNMENT.test(header) : meaningOf(header) === undefined,
+  );
+}
+
+const titleOf = (header: string) => CANVAS_ASSIGNMENT.exec(header)?.[1] ?? header;
+
+/** Words that titles have around the subject, and that Moodle adds to them in its export. */
+const FILLER = /^(\d+|(lab|assignment|homework|hw|project|exercise|aufgabe)\d*|real|punkte)$/;
+
+/** Reduces `Lab 3: KV Raft` to `kvraft`. `Raft quiz` is not reduced to `raft`. */
+const subjectOf = (title: string) =>
+  normalizeHeader(title)
+    .split(' ')
+    .filter((word) => !FILLER.test(word) || /^\d{4}$/.test(word))
+    .join('');
+
+const quoted = (headers: readonly string[]) =>
+  headers.map((name) => JSON.stringify(name)).join(', ');
+
+/** The points that the platform gives for an assignment; 0 if the roster does not say. */
+function maximumOf({ table, kind }: Sheet, header: string): number {
+  const maximumHeader = kind?.assignment?.maximum ?? `${header} - Max Points`;
+  const pointsPossible = table.rows.filter(({ cells }) =>
+    /^points possible$/i.test(cells[0] ?? ''),
+  );
+  const [rows, index] =
+    pointsPossible.length > 0
+      ? [pointsPossible, table.header.indexOf(header)]
+      : [table.rows, table.header.indexOf(maximumHeader)];
+  const row = rows.find(({ cells }) => cells[index]);
+  const cell = row?.cells[index];
+  if (cell === undefined) return 0;
+  const maximum = parsePoints(cell);
+  if (maximum !== undefined) return maximum;
+  throw new RosterError(
+    `line ${row?.line}: the maximum of ${JSON.stringify(header)} is ${JSON.stringify(cell)}, not a number of points`,
+    'grade the assignment in points, and export the roster again',
+  );
+}
+
+/** Reads `100`, `7,50` or `1,000.00`. Refuses `1,000`, which is 1 in some countries. */
+export function parsePoints(cell: string): number | undefined {
+  const [, whole, fraction = ''] =
+    /^(\d+)(?:[.,](\d{1,2}|\d{4,}))?$/.exec(cell) ??
+    /^(\d{1,3}(?:[.,\s']\d{3})+)[.,](\d{1,2})$/.exec(cell) ??
+    [];
+  return whole === undefined ? undefined : Number(`${whole.replace(/\D/g, '')}.${fraction}`);
+}

@@ -1,0 +1,64 @@
+/**
+ * The mark that counts for each student and lab. Every table, page and line that shows a mark takes
+ * it from here.
+ */
+import type { Report, ScenarioResult } from '../results/report.ts';
+import { plural } from '../results/text.ts';
+import { groupBy } from './group-by.ts';
+import { applyLatePenalty, type Lateness, type LatePolicy } from './late.ts';
+import type { ResultLine } from './results.ts';
+import type { Student } from './student.ts';
+
+export interface Mark extends Lateness {
+  readonly outOf: number;
+}
+
+export interface MarkedResult {
+  readonly student: Student;
+  readonly result: ResultLine;
+  /** Missing if nothing was graded, or if a fault of the grader may have cost points. */
+  readonly mark: Mark | undefined;
+}
+
+export const scenariosIn = (report: Report): ScenarioResult[] =>
+  report.parts.flatMap(({ scenarios }) => scenarios);
+
+/** The verdict of a report does not tell, because a failed scenario outweighs an undecided one. */
+export const hasUndecided = (report: Report) =>
+  report.verdict === 'undecided' ||
+  scenariosIn(report).some(({ verdict }) => verdict === 'undecided');
+
+export function markOf(
+  student: Student,
+  { report }: ResultLine,
+  late?: LatePolicy,
+): Mark | undefined {
+  if (report === undefined || hasUndecided(report)) return undefined;
+  return { ...applyLatePenalty(report.earned, student, late), outOf: report.points };
+}
+
+/** The results of these students, in their order. */
+export function markClass(
+  students: readonly Student[],
+  results: readonly ResultLine[],
+  late?: LatePolicy,
+): MarkedResult[] {
+  const byStudent = groupBy(results, ({ student }) => [student]);
+  return students.flatMap((student) =>
+    (byStudent.get(student.name) ?? []).map((result) => {
+      return { student, result, mark: markOf(student, result, late) };
+    }),
+  );
+}
+
+export const formatMark = (mark: Mark | undefined) => (mark ? `${mark.points}/${mark.outOf}` : '–');
+
+/** Says why a mark is less than the points that were earned; '' if it is not. */
+export function describeLateness({ student, result, mark }: MarkedResult): string {
+  if (mark && mark.percentTaken > 0) {
+    const days = plural(mark.daysLate, 'day');
+    return `${days} late: ${mark.percentTaken} % off the ${result.report?.earned} points earned.`;
+  }
+  const isLate = student.isMarkedLate && student.submittedAt === undefined;
+  return isLate ? 'Canvas marks this as late; nothing is deducted here.' : '';
+}

@@ -1,0 +1,81 @@
+/**
+ * Recognises the platform that exported a roster, by columns that only it writes, and where that
+ * file has its marks.
+ */
+import { meaningOf, normalizeHeader } from './columns.ts';
+import type { Platform } from './keys.ts';
+import type { Table } from './table.ts';
+
+export interface RosterKind {
+  /** As in "this is a Canvas gradebook". */
+  readonly description: string;
+  /** Set if the file has the ids with which this platform names its downloads. */
+  readonly platform?: Platform;
+  /** For the file of a single assignment: the headers of the mark and of its maximum. */
+  readonly assignment?: { readonly mark: string; readonly maximum: string };
+  /** For a Moodle worksheet: the header of `Participant 7001`. */
+  readonly participant?: string;
+}
+
+export function kindOf(table: Table): RosterKind | undefined {
+  const byName = new Map(table.header.map((header) => [normalizeHeader(header), header]));
+  const has = (...names: string[]) => names.every((name) => byName.has(name));
+  const assignment = (markName: string, maximumName: string) => {
+    const [mark, maximum] = [byName.get(markName), byName.get(maximumName)];
+    return mark && maximum ? { assignment: { mark, maximum } } : {};
+  };
+  const hasCanvasColumns =
+    ['sis login id', 'sis user id', 'current score'].some((name) => has(name)) ||
+    (has('section') && table.header.some((header) => CANVAS_ASSIGNMENT.test(header)));
+  if (hasCanvasColumns && has('id') && (has('student') || has('last name', 'first name'))) {
+    return { description: 'a Canvas gradebook', platform: 'canvas' };
+  }
+  if (has('sid', 'email')) {
+    const columns = assignment('total score', 'max points');
+    return { description: 'a Gradescope export', platform: 'gradescope', ...columns };
+  }
+  const worksheet = worksheetOf(table);
+  if (worksheet) return worksheet;
+  if (has('identifier', 'last modified submission')) {
+    return { description: WORKSHEET, platform: 'moodle' };
+  }
+  if (has('id number', 'email address')) return { description: 'a Moodle export' };
+  if (has('github username', 'student repository name')) {
+    const columns = assignment('points awarded', 'points available');
+    return { description: 'the grades of GitHub Classroom', platform: 'classroom', ...columns };
+  }
+  if (has('identifier', 'github username')) {
+    return { description: 'a GitHub Classroom roster', platform: 'classroom' };
+  }
+  return undefined;
+}
+
+/** Canvas heads the column of an assignment with its title and its id: `Raft (4711)`. */
+export const CANVAS_ASSIGNMENT = /^(.*) \(\d+\)$/;
+
+const WORKSHEET = 'a Moodle grading worksheet';
+
+/**
+ * A worksheet is written in the teacher's language. In each, one header names the column of the
+ * mark in parentheses, as `Last modified (grade)` does, and the maximum follows the mark.
+ */
+function worksheetOf({ header, rows }: Table): RosterKind | undefined {
+  const quoted = header.flatMap((name) => /\((.+)\)$/.exec(name)?.[1] ?? []).map(normalizeHeader);
+  const markIndex = header.findIndex((name) => quoted.includes(normalizeHeader(name)));
+  const roles = header.map((name) => meaningOf(name)?.role);
+  const idIndex = Math.max(0, roles.indexOf(roles.includes('identifier') ? 'identifier' : 'id'));
+  const isParticipant = (cell = '') => /^\p{L}\D{2,}\d+$/u.test(cell);
+  const [mark, participant] = [header[markIndex], header[idIndex]];
+  const isOwnId = ![undefined, 'identifier', 'id'].includes(roles[idIndex]);
+  if (
+    !mark ||
+    !participant ||
+    isOwnId ||
+    !rows.some(({ cells }) => isParticipant(cells[idIndex]))
+  ) {
+    return undefined;
+  }
+  const maximum =
+    header.find((name) => normalizeHeader(name) === 'maximum grade') ?? header[markIndex + 1] ?? '';
+  return { description: WORKSHEET, platform: 'moodle', participant, assignment: { mark, maximum } };
+}

@@ -1,0 +1,91 @@
+/** What the results of one lab say about a class: the spread of marks, and the common failures. */
+import type { ScenarioResult } from '../results/report.ts';
+import { groupBy } from './group-by.ts';
+import { type MarkedResult, scenariosIn } from './marks.ts';
+import type { Student } from './student.ts';
+
+export interface Spread {
+  readonly count: number;
+  readonly mean: number;
+  readonly median: number;
+  readonly min: number;
+  readonly max: number;
+  /** How many marks lie in each tenth of the points. Full points have a bin of their own. */
+  readonly bins: readonly number[];
+}
+
+/** Undefined if nobody has a mark. */
+export function spreadOf(results: readonly MarkedResult[]): Spread | undefined {
+  const marks = results.flatMap(({ mark }) => mark ?? []);
+  const sorted = marks.map(({ points }) => points).sort((a, b) => a - b);
+  const count = sorted.length;
+  if (count === 0) return undefined;
+  const at = (index: number) => sorted[index] ?? 0;
+  const tenths = marks.map(({ points, outOf }) => Math.floor((10 * points) / (outOf || 1)));
+  return {
+    count,
+    mean: sorted.reduce((sum, points) => sum + points, 0) / count,
+    median: (at((count - 1) >> 1) + at(count >> 1)) / 2,
+    min: at(0),
+    max: at(count - 1),
+    bins: Array.from({ length: 11 }, (_, i) => tenths.filter((tenth) => tenth === i).length),
+  };
+}
+
+export interface Failure {
+  readonly student: Student;
+  readonly scenario: ScenarioResult;
+  /** The points of the whole submission. */
+  readonly earned: number;
+}
+
+const runsIn = (results: readonly MarkedResult[]): Failure[] =>
+  results.flatMap(({ student, result: { report } }) =>
+    report
+      ? scenariosIn(report).map((scenario) => ({ student, scenario, earned: report.earned }))
+      : [],
+  );
+
+const isFailed = ({ scenario }: Failure) => scenario.verdict === 'failed';
+
+export const findingOf = ({ scenario }: Failure) =>
+  scenario.shrunk?.finding ?? scenario.firstBad?.finding;
+
+/** The same order on every machine, with `s2` before `s10`. */
+export const compareNames = new Intl.Collator('en', { numeric: true }).compare;
+
+/** Counts for each scenario, in the order of the lab. A scenario of a blocked part is not run. */
+export function scenarioStatistics(results: readonly MarkedResult[]) {
+  return [...groupBy(runsIn(results), ({ scenario }) => [scenario.id])]
+    .sort(([a], [b]) => compareNames(a, b))
+    .map(([id, runs]) => ({
+      id,
+      title: runs[0]?.scenario.title ?? '',
+      points: runs[0]?.scenario.points ?? 0,
+      run: runs.length,
+      passed: runs.filter(({ scenario }) => scenario.verdict === 'passed').length,
+      failures: runs.filter(isFailed),
+    }));
+}
+
+/** The failures by the rule that they break. A student may break a rule in several scenarios. */
+export const failuresByRule = (results: readonly MarkedResult[]): Failure[][] => [
+  ...groupBy(runsIn(results).filter(isFailed), (failure) => {
+    const finding = findingOf(failure);
+    return finding ? [finding.ruleId] : [];
+  }).values(),
+];
+
+export const studentsIn = (failures: readonly Failure[]) => [
+  ...new Set(failures.map(({ student }) => student)),
+];
+
+/**
+ * The failure to show in a lecture. Code that is nearly right shows one mistake alone, and a short
+ * run is easy to follow.
+ */
+export function exampleOf(failures: readonly Failure[]): Failure | undefined {
+  const lengthOf = ({ scenario: { shrunk, firstBad } }: Failure) =>
+    shrunk?.eventsAfter ?? firstBad?.events ?? 0;
+  return failures.toSorted((a, b) => b.earned - a.earned || lengthOf(a) - lengthOf(b))[0];
+}

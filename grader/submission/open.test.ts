@@ -1,0 +1,218 @@
+/** What students hand in: zip files of every make, and files that are missing or misnamed. */
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, relative, sep } from 'node:path';
+import fc from 'fast-check';
+import { strToU8, type ZipOptions, zipSync } from 'fflate';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { loadLab } from '../lab/load.ts';
+import { withSubmissionCopy } from './copy.ts';
+import { describeMistake } from './mistakes.ts';
+import { openSubmissions } from './open.ts';
+
+const [kvServer, raft, kvRaft] = [
+  await loadLab('kv-server'),
+  await loadLab('raft'),
+  await loadLab('kv-raft'),
+];
+
+let base: string;
+beforeEach(() => {
+  base = realpathSync(mkdtempSync(join(tmpdir(), 'open-')));
+});
+afterEach(() => rmSync(base, { recursive: true, force: true }));
+
+type Files = Readonly<Record<string, string | Uint8Array>>;
+const bytesOf = (contents: string | Uint8Array) =>
+  typeof contents === 'string' ? strToU8(contents) : contents;
+const zipOf = (files: Files, options: ZipOptions = {}) =>
+  Buffer.from(
+    zipSync(
+      Object.fromEntries(Object.entries(files).map(([name, text]) => [name, bytesOf(text)])),
+      options,
+    ),
+  );
+
+/** Changes the central directory entry of a zip file with one entry. */
+function withHeader(zip: Buffer, change: (header: Buffer) => void): Buffer {
+  change(zip.subarray(zip.lastIndexOf('PK\u0001\u0002')));
+  return zip;
+}
+
+/** Hands in the files, and returns the reason for 0 points or else what would be graded. */
+async function handIn(files: Files, wanted = kvServer) {
+  const folder = mkdtempSync(join(base, 'ada-'));
+  for (const [name, contents] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), contents);
+  }
+  const scratch = mkdtempSync(join(base, 'scratch-'));
+  const found = await openSubmissions(folder, { labs: [kvServer, raft, kvRaft], wanted, scratch });
+  if (found.type === 'unclear') throw new Error('the lab was named');
+  if (found.type !== 'found') {
+    const { text, advice } = describeMistake(found, { lab: wanted });
+    return { reason: `${text}. ${advice}` };
+  }
+  const [submission] = found.submissions;
+  return withSubmissionCopy(wanted, submission?.folder ?? '', {}, async (copy) => ({
+    reason: copy.problems[0]?.text,
+    entry: copy.problems.length > 0 ? '' : readFileSync(join(copy.folder, wanted.entry), 'utf8'),
+    uses: Object.keys(copy.uses),
+    leftOut: copy.leftOut.map(({ name }) => name),
+    notes: [...(submission?.notes ?? []), ...copy.notes].join(' '),
+  }));
+}
+
+describe('a zip file is unpacked', () => {
+  test.each<[string, Files]>([
+    ['with the files at its top', { 'final.zip': zipOf({ 'server.ts': 'mine' }) }],
+    [
+      'from macOS',
+      { 'Übung.ZIP': zipOf({ 'Ü/server.ts': 'mine', '__MACOSX/Ü/._server.ts': 'x' }) },
+    ],
+    ['from PowerShell', { 'a.zip': zipOf({ 'work\\kv-server\\server.ts': 'mine' }) }],
+    ['inside another', { 'a.zip': zipOf({ 'b.zip': zipOf({ 'server.ts': 'mine' }) }) }],
+    ['named like a folder of tools', { 'dist.zip': zipOf({ 'server.ts': 'mine' }) }],
+    [
+      'without its packages',
+      { 'a.zip': zipOf({ 'server.ts': 'mine', 'node_modules/x/server.ts': '' }) },
+    ],
+  ])('%s', async (_, files) => expect(await handIn(files)).toMatchObject({ entry: 'mine' }));
+
+  test('never outside its folder', async () => {
+    const names = [
+      '../../up.ts',
+      'a/../../../up2.ts',
+      '..\\..\\up3.ts',
+      `${base}/up4.ts`,
+      'C:\\up5.ts',
+    ];
+    await handIn({ 'a.zip': zipOf(Object.fromEntries(names.map((name) => [name, '']))) });
+    const written = readdirSync(base, { recursive: true, withFileTypes: true })
+      .filter(({ name }) => /^up\d?\.ts$/.test(name))
+      .map(({ parentPath }) => relative(base, parentPath).split(sep).slice(1, 3).join('/'));
+    expect(written).toEqual(names.map(() => 'unpacked-0/a'));
+  });
+
+  test('and what is not graded is listed', async () => {
+    const files = { 'a.zip': zipOf({ 'server.ts': '', 'report.pdf': 'x' }), 'lock.ts': '' };
+    expect(await handIn(files)).toMatchObject({
+      leftOut: ['report.pdf'],
+      notes: expect.stringContaining('Only what is in a.zip was graded, not lock.ts.'),
+    });
+  });
+
+  test('unless the lab lies beside it', async () => {
+    expect(await handIn({ 'server.ts': '', 'final.zip': '' })).toMatchObject({
+      notes: expect.stringContaining('The files beside final.zip were graded, not what is in it.'),
+    });
+  });
+
+  test('and damage never changes the code', async () => {
+    const zip = zipOf({ 'server.ts': 'export const mine = 1;' }, { level: 0, mtime: '2026-01-01' });
+    const property = fc.asyncProperty(
+      fc.nat(zip.length - 1),
+      fc.integer({ min: 1, max: 255 }),
+      async (at, bits) => {
+        const result = await handIn({
+          'a.zip': zip.map((byte, i) => (i === at ? byte ^ bits : byte)),
+        });
+        if (result.reason === undefined)
+          expect(result).toMatchObject({ entry: 'export const mine = 1;' });
+      },
+    );
+    await fc.assert(property, { seed: 1, numRuns: 30 });
+  });
+});
+
+describe('0 points, with the reason', () => {
+  const one = () => zipOf({ 'server.ts': 'mine' });
+  const SIZE_OFFSET = 24;
+  test.each<[Files, string]>([
+    [
+      {},
+      'the submission has no server.ts: it is empty. Hand in the files of work/kv-server: client.ts, lease.ts, lock.ts, server.ts, storage.ts.',
+    ],
+    [{ 'a.zip': zipOf({}) }, 'the submission has no server.ts: it is empty.'],
+    [{ 'essay.pdf': '' }, 'the submission has no server.ts: it has essay.pdf.'],
+    [{ 'Server.ts': '' }, 'it has Server.ts. Rename it to server.ts, and hand in again.'],
+    [{ 'server.ts': '', 'Lock.ts': '' }, 'the submission has no lock.ts: it has Lock.ts'],
+    [{ 'server (1).ts': '' }, 'it has server (1).ts. Rename it'],
+    [{ 'a.zip': zipOf({ 'server.ts.txt': '' }) }, 'it has a/server.ts.txt. Rename it'],
+    [
+      { 'work/raft/raft.ts': '', 'package.json': '{"faultlab":""}' },
+      'kv-server is not begun yet. Begin with "npx lab start kv-server"',
+    ],
+    [{ 'work/kv-raft/server.ts': '' }, 'the submission has no kv-server: work/kv-raft is kv-raft.'],
+    [{ 'a.zip': one(), 'b.zip': one() }, 'holds kv-server more than once: in a, b.'],
+    [{ 'a.rar': '' }, 'a.rar is not a zip file.'],
+    [{ 'a.zip': one().subarray(0, 50) }, 'a.zip is damaged, or is no zip file.'],
+    [
+      { 'a.zip': withHeader(one(), (header) => header.writeUInt16LE(1, 8)) },
+      'a.zip is protected by a password.',
+    ],
+    [
+      { 'a.zip': withHeader(one(), (header) => header.writeUInt32LE(2, SIZE_OFFSET)) },
+      'a.zip is damaged',
+    ],
+    [
+      { 'a.zip': withHeader(one(), (header) => header.writeUInt32LE(2 ** 31, SIZE_OFFSET)) },
+      'a file may have 1048576',
+    ],
+    [
+      {
+        'a.zip': withHeader(zipOf({ 'b.zip': 'x' }), (header) =>
+          header.writeUInt32LE(2 ** 31, SIZE_OFFSET),
+        ),
+      },
+      'a.zip unpacks to more than 256 MiB.',
+    ],
+    [
+      { 'a.zip': zipOf({ 'b.zip': zipOf({ 'c.zip': one() }) }) },
+      'c.zip lies in too many other zip files.',
+    ],
+    [
+      { 'a.zip': zipOf({ 'server.ts': '../bob/server.ts' }, { os: 3, attrs: 0o120777 << 16 }) },
+      'a.zip holds a link instead of the file server.ts.',
+    ],
+    [{ 'a.zip': zipOf({ 'server.ts': 'a', '../server.ts': 'b' }) }, 'a.zip holds server.ts twice.'],
+  ])('case %#', async (files, reason) => expect((await handIn(files)).reason).toContain(reason));
+});
+
+describe('missing files', () => {
+  test('come from the skeleton, and a misnamed one is pointed out', async () => {
+    expect(await handIn({ 'server.ts': 'mine', 'client.ts': '', 'lock (2).ts': '' })).toMatchObject(
+      {
+        entry: 'mine',
+        notes:
+          'Not handed in, and taken from the skeleton of kv-server: lease.ts, lock.ts, storage.ts. If lock (2).ts is your lock.ts, rename it.',
+      },
+    );
+  });
+  test.each(['client.ts', 'final/client.ts', 'work/kv-server/client.ts'])(
+    'may include the entry file, beside %s',
+    async (name) => {
+      expect(await handIn({ [name]: '' })).toMatchObject({
+        notes: expect.stringContaining('server.ts, storage.ts.'),
+      });
+    },
+  );
+});
+
+test.each<[string, Files]>([
+  [
+    'in a zip file each',
+    { 'kv-raft.zip': zipOf({ 'kv-raft/server.ts': '' }), 'raft.zip': zipOf({ 'raft.ts': '' }) },
+  ],
+  ['as loose files', { 'server.ts': '', 'raft.ts': '' }],
+])('a lab finds the one that it builds on, %s', async (_, files) => {
+  expect(await handIn(files, kvRaft)).toMatchObject({ uses: ['raft'] });
+});

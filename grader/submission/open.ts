@@ -1,0 +1,102 @@
+/**
+ * Finds the submissions in whatever a student handed in: a folder, a zip file, or a folder that
+ * holds zip files. Zip files are unpacked only if no lab lies in the open.
+ */
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, posix } from 'node:path';
+import type { Lab } from '../lab/lab.ts';
+import { sanitizeLine } from '../results/sanitize.ts';
+import { abbreviateList } from './abbreviate.ts';
+import { isIgnored, isUsable } from './collect.ts';
+import { findIncomplete, findSubmissions, type SubmissionSearch } from './find.ts';
+import { Unpacker, ZIP_LIMITS } from './unpack.ts';
+import { isZip, listZip, ZipError } from './zip.ts';
+
+export type OpenResult =
+  | SubmissionSearch
+  /** A zip file cannot be unpacked. `why` is worded to follow its name. */
+  | { readonly type: 'bad-zip'; readonly name: string; readonly why: string };
+
+export interface OpenOptions {
+  readonly labs: readonly Lab[];
+  readonly wanted?: Lab | undefined;
+  /** An empty folder for unpacked files. It must last as long as the submissions are used. */
+  readonly scratch: string;
+}
+
+type NothingFound = Extract<SubmissionSearch, { type: 'none' }>;
+
+/** @param path a folder or a zip file */
+export async function openSubmissions(path: string, options: OpenOptions): Promise<OpenResult> {
+  const real = realpathSync(path);
+  try {
+    if (statSync(real).isDirectory()) return await searchFolder(real, options, new Unpacker(), 0);
+    const only = { type: 'none', files: [basename(real)], links: [] } as const;
+    return await searchZips(dirname(real), only, options, new Unpacker(), 0);
+  } catch (error) {
+    if (!(error instanceof ZipError)) throw error;
+    return { type: 'bad-zip', name: basename(error.file), why: error.message };
+  }
+}
+
+async function searchFolder(
+  folder: string,
+  options: OpenOptions,
+  unpacker: Unpacker,
+  depth: number,
+): Promise<SubmissionSearch> {
+  const { labs, wanted } = options;
+  const search = findSubmissions(folder, labs, wanted);
+  if (search.type !== 'none') return search;
+  const canUnpack = depth < ZIP_LIMITS.depth && search.files.some(isZip);
+  const inZips = canUnpack ? await searchZips(folder, search, options, unpacker, depth) : search;
+  if (inZips.type !== 'none' || wanted === undefined) return inZips;
+  return findIncomplete(folder, search.files, { labs, wanted }) ?? inZips;
+}
+
+async function searchZips(
+  folder: string,
+  outside: NothingFound,
+  options: OpenOptions,
+  unpacker: Unpacker,
+  depth: number,
+): Promise<SubmissionSearch> {
+  const to = join(options.scratch, `unpacked-${depth}`);
+  // Opening a pipe would never return.
+  const zips = outside.files.filter(
+    (name) => isZip(name) && lstatSync(join(folder, name)).isFile(),
+  );
+  if (zips.length === 0) return outside;
+  for (const name of zips) await unpackInto(to, join(folder, name), unpacker);
+  const inside = await searchFolder(to, options, unpacker, depth + 1);
+  const beside = outside.files.filter((name) => !zips.includes(name));
+  if (inside.type === 'none') return { ...inside, files: [...inside.files, ...beside] };
+  const ignored = beside.filter(isUsable);
+  if (inside.type !== 'found' || ignored.length === 0) return inside;
+  const note = `Only what is in ${abbreviateList(zips)} was graded, not ${abbreviateList(ignored)}.`;
+  const submissions = inside.submissions.map((submission) => ({
+    ...submission,
+    notes: [sanitizeLine(note), ...(submission.notes ?? [])],
+  }));
+  return { type: 'found', submissions };
+}
+
+/**
+ * Unpacks as a file manager does: a single folder stays as it is, and anything else goes into a
+ * folder named after the zip file. So `raft.zip` and `kv-raft.zip` end up side by side, as labs
+ * that build on each other must.
+ */
+async function unpackInto(parent: string, zip: string, unpacker: Unpacker): Promise<void> {
+  const entries = await listZip(zip, ZIP_LIMITS.entries);
+  const visible = entries.filter(
+    ({ path, type }) => type !== 'folder' && !path.split('/').some(isIgnored),
+  );
+  const [top = '', ...others] = new Set(visible.map(({ path }) => path.replace(/\/.*/s, '/')));
+  if (top.endsWith('/') && others.length === 0 && !existsSync(join(parent, top))) {
+    return unpacker.unpack(zip, entries, parent);
+  }
+  const stem = posix.parse(basename(zip)).name;
+  let name = isIgnored(stem) ? 'submission' : stem;
+  for (let n = 2; existsSync(join(parent, name)); n++) name = `${stem} ${n}`;
+  return unpacker.unpack(zip, entries, join(parent, name));
+}

@@ -1,0 +1,87 @@
+/**
+ * Completes a submission from the skeleton of its lab. A student who hands in only the files of the
+ * first parts earns the points of those parts, and is told which files were taken from elsewhere.
+ */
+import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { dirname, join, posix, sep } from 'node:path';
+import type { Lab } from '../lab/lab.ts';
+import { labFolder } from '../os/paths.ts';
+import type { BuildProblem } from '../results/report.ts';
+import { sanitizeLine } from '../results/sanitize.ts';
+import { isSource } from './collect.ts';
+
+type LabFiles = Pick<Lab, 'slug' | 'given'>;
+
+export const skeletonFile = (slug: string, name: string) => join(labFolder(slug), 'skeleton', name);
+
+/** The source files of the skeleton that a student edits, as sorted paths with `/`. */
+export function editableFiles({ slug, given }: LabFiles): readonly string[] {
+  return readdirSync(skeletonFile(slug, '.'), { recursive: true, encoding: 'utf8' })
+    .map((name) => name.split(sep).join('/'))
+    .filter((name) => isSource(name) && !given.includes(name))
+    .sort();
+}
+
+export interface Completion {
+  /** Sentences for the student about the files that were missing. */
+  readonly notes: readonly string[];
+  readonly problems: readonly BuildProblem[];
+}
+
+/**
+ * Copies the missing files into `folder`.
+ *
+ * @param handedIn the names of all that the student handed in, including unusable files
+ */
+export function completeFromSkeleton(
+  lab: LabFiles,
+  folder: string,
+  handedIn: readonly string[],
+): Completion {
+  const missing = editableFiles(lab).filter((name) => !handedIn.includes(name));
+  // Names that differ in case only are one file on Windows and macOS, and two on Linux.
+  const problems = missing.flatMap((name) =>
+    handedIn
+      .filter((own) => own.toLowerCase() === name.toLowerCase())
+      .map((own) => misnamedFile(name, own)),
+  );
+  const taken = missing.filter((name) => !existsSync(join(folder, name)));
+  if (problems.length > 0 || taken.length === 0) return { notes: [], problems };
+  for (const name of taken) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    copyFileSync(skeletonFile(lab.slug, name), join(folder, name));
+  }
+  const hints = taken.flatMap((name) => {
+    const lookalike = lookalikeOf(lab, name, handedIn);
+    return lookalike === undefined ? [] : `If ${lookalike} is your ${name}, rename it.`;
+  });
+  const note = `Not handed in, and taken from the skeleton of ${lab.slug}: ${taken.join(', ')}.`;
+  return { notes: [note, ...hints], problems };
+}
+
+export const misnamedFile = (name: string, lookalike: string): BuildProblem => ({
+  where: '',
+  text: `the submission has no ${name}: it has ${lookalike}`,
+  advice: `Rename it to ${name}, and hand in again.`,
+});
+
+/** Finds a misnamed `server.ts`: `Server.ts`, `server (1).ts`, `server.ts.txt`, `ada_server.js`. */
+export function lookalikeOf(
+  lab: LabFiles,
+  name: string,
+  files: readonly string[],
+): string | undefined {
+  const wordsOf = (path: string) =>
+    ` ${path
+      .toLowerCase()
+      .split(/[^a-z]+/)
+      .join(' ')} `;
+  const stem = wordsOf(posix.parse(name).name);
+  const known = [...editableFiles(lab), ...lab.given];
+  const found = files.find((file) => {
+    const base = posix.basename(file);
+    const isProgram = /\.(tsx?|[cm]?js|mts|tla|cfg|txt)$/i.test(base) && !base.includes('.test.');
+    return isProgram && !known.includes(base) && wordsOf(base).includes(stem);
+  });
+  return found && sanitizeLine(found, 100);
+}
