@@ -1,7 +1,12 @@
 /** `lab pack gradescope <lab>`: builds an autograder zip file to upload to Gradescope. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { type Zippable, zipSync } from 'fflate';
-import { gradescopeFiles } from '../../grader/authoring/gradescope.ts';
+import {
+  GRADESCOPE_DEFAULTS,
+  gradescopeFiles,
+  gradescopeObstacle,
+} from '../../grader/authoring/gradescope.ts';
+import { isOnServers } from '../../grader/lab/lab.ts';
 import { readText } from '../../grader/os/files.ts';
 import { COURSE_OPTIONS, detailOf, seedsOf } from '../class/options.ts';
 import { defineCommand } from '../command.ts';
@@ -25,6 +30,20 @@ export const command = defineCommand({
     },
     seedSet: COURSE_OPTIONS.seedSet,
     detail: COURSE_OPTIONS.detail,
+    jobs: {
+      type: 'count',
+      value: 'count',
+      min: 1,
+      default: GRADESCOPE_DEFAULTS.jobs,
+      help: 'worker processes; give each 768 MB on the platform',
+    },
+    minutes: {
+      type: 'count',
+      value: 'count',
+      min: 1,
+      default: GRADESCOPE_DEFAULTS.minutes,
+      help: 'the timeout that is set on the platform',
+    },
   },
   async run(ui, { platform, lab: slug, ...options }) {
     requireInstructorCopy('lab pack');
@@ -38,16 +57,25 @@ export const command = defineCommand({
       throw new UsageError({ what: `${JSON.stringify(out)} already exists`, todo: 'give --out' });
     }
     const lab = await findLab(slug).load();
+    const obstacle = gradescopeObstacle(lab);
+    if (obstacle !== undefined) {
+      const what = `${slug} cannot be graded on Gradescope: ${obstacle}`;
+      const todo = 'download the submissions, and grade them with lab batch';
+      throw new UsageError({ what, todo });
+    }
     // Validate the seed set now, so that `lab grade` does not reject it later on the platform.
     seedsOf(options);
     const references = Object.keys(referencesOf(lab, options.withReference));
-    const { seedSet } = options;
+    const { seedSet, jobs, minutes } = options;
     const files = gradescopeFiles({
       lab: slug,
       uses: lab.uses ?? [],
+      system: isOnServers(lab) ? lab.on : undefined,
       references,
       detail: detailOf(options),
-      ...(seedSet === undefined ? {} : { seedSet: readText(seedSet) }),
+      seedSet: seedSet === undefined ? undefined : readText(seedSet),
+      jobs,
+      minutes,
     });
     const zip: Zippable = {};
     for (const [name, contents] of files) {
