@@ -83,7 +83,8 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const lab = requireSimulation(anyLab, () => notReplayableError(anyLab, scenarioId, choice.seed));
   const scenario = findSimulatedScenario(lab, scenarioId) as Scenario;
   const program = { ...(await chooseProgram(root, lab, choice)), ownScenarios };
-  const isOwnWork = choice.mutant === undefined && choice.submission === undefined && !choice.solution;
+  const isOwnWork =
+    choice.mutant === undefined && choice.submission === undefined && !choice.solution;
   const seed =
     choice.schedule?.seed ??
     choice.seed ??
@@ -124,7 +125,9 @@ export async function chooseProgram(
   const mutant =
     choice.mutant === undefined ? undefined : await mutantOf(findLab(slug), choice.mutant);
   const isReference = mutant !== undefined || choice.solution === true;
-  const otherFolder = isReference ? requireSolution(slug) : submissionFolder(lab, choice.submission);
+  const otherFolder = isReference
+    ? requireSolution(slug)
+    : submissionFolder(lab, choice.submission);
   return {
     lab: slug,
     submission: otherFolder ?? startedFolder(root, lab),

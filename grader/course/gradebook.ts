@@ -108,6 +108,9 @@ const CANVAS_STUDENT_COLUMNS = [
   'Section',
 ];
 
+/** A lone `-` is no formula, but how platforms write "none". */
+const escapeCell = (cell: string) => (cell === '-' ? cell : escapeFormula(cell));
+
 function rowsOf(roster: Roster, students: readonly Student[], columns: readonly FilledColumn[]) {
   const { table, kind } = roster;
   const markHeaders = columns.map(({ header }) => header);
@@ -121,7 +124,7 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
     const markIndex = kind?.participant
       ? headers.indexOf(kind.assignment?.mark ?? '')
       : headers.length;
-    const escaped = (cell: string, i: number) => (i > markIndex ? cell : escapeFormula(cell));
+    const escaped = (cell: string, i: number) => (i > markIndex ? cell : escapeCell(cell));
     const body = students.map((_, row) => headers.map((header) => cellAt(header, row)));
     return [headers, ...body].map((cells) => cells.map(escaped));
   }
@@ -139,7 +142,7 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
       ...present.map((_, i) => (i === 0 ? '    Points Possible' : '')),
       ...columns.map(({ maximum }) => String(maximum)),
     ],
-    ...students.map((_, row) => sources.map((header) => escapeFormula(cellAt(header, row)))),
+    ...students.map((_, row) => sources.map((header) => escapeCell(cellAt(header, row)))),
   ];
 }
 

@@ -7,10 +7,10 @@ type Rows = readonly (readonly (string | number)[])[];
 
 /**
  * Puts an apostrophe before a cell that looks like a formula, because names and messages come from
- * students. A lone `-` is how platforms write "none".
+ * students.
  */
 export const escapeFormula = (cell: string) =>
-  cell !== '-' && /^[=+\-@\t\r＝＋－＠]/.test(cell) ? `'${cell}` : cell;
+  /^[=+\-@\t\r＝＋－＠]/.test(cell) ? `'${cell}` : cell;
 
 const escapeRows = (rows: Rows) =>
   rows.map((row) =>
