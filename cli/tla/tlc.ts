@@ -3,7 +3,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -100,7 +100,11 @@ function classPath(): string {
 }
 
 /** @param folder receives all files that TLC writes */
-function argumentsOf({ file, config, options, memoryMb }: TlaJob, folder: string): string[] {
+function argumentsOf(job: TlaJob, folder: string): string[] {
+  const { file, options, memoryMb } = job;
+  // TLC finds a configuration inside a module only by a bare file name.
+  const config = job.config.endsWith('.tla') ? join(folder, 'Embedded.cfg') : job.config;
+  if (config !== job.config) writeFileSync(config, sourcesOf(job).config.text);
   return [
     '-XX:+UseParallelGC',
     `-Xmx${memoryMb}m`,

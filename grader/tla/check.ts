@@ -118,6 +118,8 @@ export function checkWith(
   const search = new Search(evaluator);
   const found = run(search);
   coverage = search.coverage.byLocation();
+  // The graph and liveness evaluate steps again, which must not count in the postcondition.
+  const finalRegisters = [...evaluator.registers];
   options.onGraph?.(stateGraphOf(search));
   if (found !== undefined) return done(found);
   const neverTaken = neverEnabled(coverage);
@@ -129,8 +131,7 @@ export function checkWith(
   if (checksLiveness) {
     const livenessSearch = needsTwoSearches ? new Search(createEvaluator(true)) : search;
     if (needsTwoSearches) {
-      for (const [key, value] of initialRegisters)
-        livenessSearch.evaluator.registers.set(key, value);
+      livenessSearch.evaluator.activate(initialRegisters);
       const second = run(livenessSearch);
       if (second !== undefined) return done(second);
       notes.push(
@@ -141,6 +142,7 @@ export function checkWith(
     const violation = livenessSearch.runWithLocations(() => checkLiveness(livenessSearch));
     if (violation !== undefined) return done(violation);
   }
+  evaluator.activate(finalRegisters);
   return done(evaluator.postcondition());
 }
 

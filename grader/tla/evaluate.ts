@@ -18,9 +18,17 @@ const STANDARD_MODULES: Source = {
  * @throws {TlaError} when the text is wrong or the expression has no value
  */
 export function evaluate(expression: string, module = STANDARD_MODULES): Value {
+  return evaluateIn(loadModule(module), expression);
+}
+
+/** Loads a module once, for many calls of `evaluateIn`. */
+export function loadModule(module: Source): Modules {
   const [root] = parseModules(module);
   if (root === undefined) throw new TlaError('syntax', `${module.name} has no module`);
-  const modules = new Modules([root], () => undefined, new Library());
+  return new Modules([root], () => undefined, new Library());
+}
+
+export function evaluateIn(modules: Modules, expression: string): Value {
   const expr = parseExpression({ name: 'expression', text: expression });
   const node = modules.resolver.resolve(expr, modules.root);
   const parts = { ...EMPTY_PARTS, variables: modules.variables, values: [node] };

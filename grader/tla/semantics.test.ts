@@ -25,6 +25,17 @@ describe('levels are known through names, parameters and LET', () => {
       'unsafe',
     ],
     ["Can(A) == ENABLED A  P == [](~Can(x' = 7))", 'unsafe'],
+    ["Can(n) == ENABLED (Next /\\ x' = n)  P == []Can((x + 1) % 3)", 'holds 3'],
+    [
+      raw`RECURSIVE Can(_, _) Can(n, k) == IF k = 0 THEN ENABLED (Next /\ x' = n) ELSE Can(n, k - 1)  P == []Can((x + 1) % 3, 1)`,
+      'holds 3',
+    ],
+    [
+      raw`Own == {r \in [a : 0..2] : r.a = x}  P == [][[a |-> x] \in Own /\ [a |-> x'] \in Own']_x`,
+      'holds 3',
+    ],
+    ['P == CASE x = 1 -> <>(x = 9) [] x = 0 -> <>(x = 2)', 'holds 3'],
+    ["With(F(_), A) == F(A)  P == <>With(LAMBDA A : ENABLED A, x' = 0 /\\ Next)", 'holds 3'],
     ['P == LET start == x = 0 IN <>[]start', 'not live 3'],
     ['Either(F, G) == F \\/ G  P == Either([]<>(x = 1), <>(x = 9))', 'holds 3'],
     [
@@ -232,6 +243,11 @@ describe('a configuration', () => {
       'ALIAS Broken is not used: M.tla:8:20: 1 \\div 0 has no value',
     ]);
   });
+});
+
+it('a model value is in no interval', () => {
+  const body = `${CYCLE}CONSTANT Nil  Inv == Nil \\notin 0..x`;
+  expect(answer(body, 'CONSTANT Nil = Nil INVARIANT Inv')).toBe('holds 3');
 });
 
 it('says when there is no initial state', () => {

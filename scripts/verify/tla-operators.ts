@@ -5,7 +5,8 @@
  *     npm run ts -- scripts/verify/tla-operators.ts
  */
 import { TlaError } from '../../grader/tla/errors.ts';
-import { evaluate } from '../../grader/tla/evaluate.ts';
+import { evaluateIn, loadModule } from '../../grader/tla/evaluate.ts';
+import type { Modules } from '../../grader/tla/semantic/modules.ts';
 import { inlineModel } from '../../grader/tla/testing/models.ts';
 import { operatorCases } from '../../grader/tla/testing/operator-cases.ts';
 import { runTlc } from '../../grader/tla/testing/run-tlc.ts';
@@ -17,10 +18,9 @@ if (!process.env.TLA2TOOLS_JAR) {
 }
 
 /** The value in a form that equal values share; undefined if there is none. */
-function canonical(expression: string, extended: string): string | undefined {
+function canonical(expression: string, modules: Modules): string | undefined {
   try {
-    const { specification } = inlineModel(`EXTENDS ${extended}`);
-    return JSON.stringify(serializeValue(evaluate(expression, specification)));
+    return JSON.stringify(serializeValue(evaluateIn(modules, expression)));
   } catch (error) {
     if (error instanceof TlaError) return undefined;
     throw error;
@@ -43,26 +43,28 @@ function printedByTlc(expressions: readonly string[], extended: string): Map<num
   return new Map(cases.flatMap((match) => (match ? [[Number(match[1]), match[2] ?? '']] : [])));
 }
 
+/** `Seq({})` is `{<<>>}`, which TLC takes for infinite. */
+const WRONG_IN_TLC = new Set(['IsFiniteSet(Seq({}))']);
+
 const tally = {
   'have the same value': 0,
   'have none in both': 0,
   'have one only here': 0,
   differ: 0,
 };
-for (const { extended, expressions } of operatorCases()) {
+for (const { extended, expressions: all } of operatorCases()) {
+  const expressions = all.filter((expression) => !WRONG_IN_TLC.has(expression));
   const printed = printedByTlc(expressions, extended);
+  const modules = loadModule(inlineModel(`EXTENDS ${extended}`).specification);
   expressions.forEach((expression, i) => {
-    const [text, ours] = [printed.get(i), canonical(expression, extended)];
-    if (text === undefined)
-      tally[ours === undefined ? 'have none in both' : 'have one only here']++;
-    else
-      tally[
-        ours !== undefined && ours === canonical(text, extended) ? 'have the same value' : 'differ'
-      ]++;
-    if (text === undefined ? ours !== undefined : ours !== canonical(text, extended))
-      console.log(
-        `${expression} is ${ours ?? 'an error'}, and in TLC ${text?.trim() ?? 'an error'}`,
-      );
+    const [theirs, ours] = [printed.get(i)?.trim(), canonical(expression, modules)];
+    if (ours === undefined && theirs === undefined) tally['have none in both']++;
+    else if (ours !== undefined && theirs !== undefined && ours === canonical(theirs, modules))
+      tally['have the same value']++;
+    else {
+      tally[theirs === undefined ? 'have one only here' : 'differ']++;
+      console.log(`${expression} is ${ours ?? 'an error'}, and in TLC ${theirs ?? 'an error'}`);
+    }
   });
 }
 for (const [what, count] of Object.entries(tally)) console.log(`${count} applications ${what}`);

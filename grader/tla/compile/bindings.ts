@@ -13,12 +13,12 @@ import {
   partsOf,
 } from '../semantic/core.ts';
 import {
-  argumentsByName,
   type Callee,
   type Dependencies,
   dependenciesOf,
   dependenciesOfBody,
   isClosed,
+  passingOf,
 } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
 import type { Env, Fragment, Mode } from './code.ts';
@@ -99,13 +99,18 @@ export class BindingCompiler {
     out: Fragment[],
   ): { convention: string; values: string[] } {
     let convention = '';
+    const passing = passingOf(definition, args, env);
     const values = definition.params.map((param, i) => {
       const arg = args[i] as Core;
       if (param.arity > 0) {
         convention += 'o';
         return this.compileOperator(arg, env, mode, out);
       }
-      if (this.#isTrivial(arg, env, mode) || this.#analysis.isStrict(definition, param)) {
+      if (
+        passing[i] === 'early' ||
+        this.#isTrivial(arg, env, mode) ||
+        this.#analysis.isStrict(definition, param)
+      ) {
         convention += 'v';
         return this.#expressions.compileValue(arg, env, mode, out).js;
       }
@@ -126,10 +131,10 @@ export class BindingCompiler {
   /** Binds the parameters of an inlined operator, and returns the environment of its body. */
   bindArguments(call: InlinedCall, mode: Mode, out: Fragment[]): Env {
     const { callee, args, env, calleeEnv = env, isByName } = call;
-    const byName = argumentsByName(callee, args, env, calleeEnv);
+    const passing = passingOf(callee, args, env, calleeEnv);
     return callee.params.reduce((inner, param, i) => {
       const arg = args[i] as Core;
-      if (param.arity > 0 || byName[i] || isByName?.(arg))
+      if (param.arity > 0 || passing[i] !== 'value' || isByName?.(arg))
         return inner.with(param, { kind: 'expression', node: arg, env });
       if (!this.#isTrivial(arg, env, mode) && !this.#analysis.isStrict(callee, param)) {
         const js = this.#compileThunk(arg, env, mode, out);
@@ -175,14 +180,14 @@ export class BindingCompiler {
       return false;
     }
     return (
-      argumentsByName(definition, args, env).includes(true) ||
+      passingOf(definition, args, env).some((passing) => passing !== 'value') ||
       [...dependenciesOfBody(definition).locals].some((local) => env.argumentOf(local))
     );
   }
 
   /** @throws {TlaError} if a call of a recursive definition needs an argument by name */
   requireValueArguments({ definition, args, at }: CoreOf<'call'>, env: Env): void {
-    const param = definition.params[argumentsByName(definition, args, env).indexOf(true)];
+    const param = definition.params[passingOf(definition, args, env).indexOf('name')];
     if (param === undefined) return;
     throw new TlaError(
       'meaning',

@@ -28,8 +28,6 @@ export class DefinitionCompiler {
   readonly #bindings: BindingCompiler;
   readonly #expressions: ValueCompiler;
   readonly #usesCaches: boolean;
-  /** Caches keyed by value id. The current and the next state share one per definition. */
-  readonly #caches = new Map<Definition, string>();
 
   constructor(setup: Setup) {
     this.#emitter = setup.emitter;
@@ -185,11 +183,10 @@ export class DefinitionCompiler {
     const isCurrent = mode === 'current';
     if (reads.length === 1) {
       const id = isCurrent ? `hasIds?c${only}:-1` : `nextIds[${only}]`;
-      const hasCache = this.#caches.has(definition);
-      const cache = this.#caches.get(definition) ?? this.#emitter.freshName('m');
-      this.#caches.set(definition, cache);
+      // The two states do not share a cache: a lazy value goes on reading the state that made it.
+      const cache = this.#emitter.freshName('m');
       return [
-        hasCache ? '' : `const ${cache}=host.createCache();`,
+        `const ${cache}=host.createCache();`,
         `function ${name}(){const i=${id};`,
         `if(i>=0){const known=${cache}.get(i);if(known!==undefined)return known;}`,
         body,

@@ -5,7 +5,7 @@
 
 import { TlaError } from '../errors.ts';
 import type { Core, CoreOf, Local, Pattern, Type } from '../semantic/core.ts';
-import { atLeast, atMost, INTERVAL } from '../stdlib/arithmetic.ts';
+import { INTERVAL } from '../stdlib/arithmetic.ts';
 import { DIFFERENCE, EQUAL, IN, NOT_IN, UNEQUAL, UNION } from '../stdlib/language.ts';
 import { StringValue } from '../values/atoms.ts';
 import { recordDomain, sequenceDomain } from '../values/value.ts';
@@ -475,10 +475,8 @@ export class ExpressionCompiler implements ValueCompiler {
         right.primitive === INTERVAL &&
         !this.#analysis.isConstant(right)
       ) {
-        const value = this.#emitter.toTemporary(compilePart(left), out).js;
-        const [low, high] = right.args.map((arg) => compilePart(arg).js);
-        const [from, to] = [this.#emitter.constant(atLeast), this.#emitter.constant(atMost)];
-        return typed(`${not}(${from}(${value},${low})&&${to}(${value},${high}))`);
+        const operands = [left, ...right.args].map((arg) => compilePart(arg).js);
+        return typed(`${not}isInInterval(${operands})`);
       }
       const value = compilePart(left);
       const set = compilePart(right);

@@ -117,8 +117,9 @@ export class NextStateCompiler {
         return;
       case 'quantifier': {
         const closed = node.binders.every(({ pattern, set }) => {
-          const { level, impure } = dependenciesOf(set, env);
-          return 'name' in pattern && level === 'constant' && !impure;
+          const { level, impure, locals } = dependenciesOf(set);
+          const fixed = [...locals].every((local) => env.find(local)?.kind === 'value');
+          return 'name' in pattern && level === 'constant' && !impure && fixed;
         });
         if (node.all || !closed || binders.length > 3) break;
         let inner = env;

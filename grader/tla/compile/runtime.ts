@@ -10,6 +10,7 @@ import {
   elementsOf,
   FilteredSet,
   insert,
+  interval,
   ProductSet,
   remove,
   sizeOf,
@@ -47,6 +48,13 @@ function isString(value: Value, expected: StringValue): boolean {
 
 function isNumber(value: Value, expected: number): boolean {
   return typeof value === 'number' ? value === expected : equal(value, expected);
+}
+
+/** `x \in low..high`, without making the set. */
+function isInInterval(value: Value, low: Value, high: Value): boolean {
+  return typeof value === 'number' && typeof low === 'number' && typeof high === 'number'
+    ? low <= value && value <= high
+    : interval(low, high).has(value);
 }
 
 function apply(of: Value, argument: Value): Value {
@@ -217,6 +225,7 @@ export const RUNTIME = {
   filter,
   FunctionValue,
   insert,
+  isInInterval,
   isNumber,
   isString,
   asExceptTarget,

@@ -8,7 +8,7 @@ import { asTlaError, isStackOverflow, TlaError, tooDeep } from '../errors.ts';
 import type { Model, NamedFormula } from '../model.ts';
 import type { Core } from '../semantic/core.ts';
 import type { TlaLocation } from '../source.ts';
-import { setContext } from '../stdlib/tlc-context.ts';
+import { setContext, type TlcContext } from '../stdlib/tlc-context.ts';
 import type { Value } from '../values/value.ts';
 import { DefinitionCache } from './definition-cache.ts';
 import { type ActionInstance, type Finding, SpeculationAborted } from './finding.ts';
@@ -69,6 +69,7 @@ export class Evaluator implements Host {
   readonly usesCaches: boolean;
 
   readonly #parts: ProgramParts;
+  readonly #context: TlcContext;
   readonly #assumptions: readonly Assertion[];
   /** While set, evaluation neither prints nor counts states. */
   #isSilent = false;
@@ -105,10 +106,10 @@ export class Evaluator implements Host {
         ...this.#assumptions.map(({ node }) => node),
       ],
     };
-    setContext({
+    this.#context = {
       exit: () => {
         this.#abortIfSpeculating('TLCSet');
-        this.isExitRequested ||= !this.#isSilent;
+        this.isExitRequested = true;
       },
       statistic: (name) => this.stats.statistic(name, model),
       print: (text) => {
@@ -131,12 +132,19 @@ export class Evaluator implements Host {
         },
       },
       environment,
-    });
+    };
+    setContext(this.#context);
     try {
       this.program = compile(this.#parts, this);
     } catch (error) {
       throw isStackOverflow(error) ? tooDeep(model.next?.at) : this.locateError(error, ignore);
     }
+  }
+
+  /** Makes this the search that `TLCGet` and `TLCSet` refer to, with these values in its registers. */
+  activate(registers: readonly (readonly [Value, Value])[]): void {
+    setContext(this.#context);
+    for (const [key, value] of registers) this.registers.set(key, value);
   }
 
   recompile(): void {

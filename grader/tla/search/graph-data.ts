@@ -2,7 +2,7 @@
 import { formatUntruncated } from '../values/format.ts';
 import type { Value } from '../values/value.ts';
 import { actionInstanceOf } from './evaluator.ts';
-import type { ActionInstance } from './finding.ts';
+import { type ActionInstance, runUntilStopped } from './finding.ts';
 import type { Search } from './search.ts';
 
 export interface GraphState {
@@ -31,8 +31,12 @@ function* statesOf({ evaluator, expander, stateSpace }: Search): Iterable<GraphS
     const steps: GraphState['steps'][number][] = [];
     stats.level = levels[index] as number;
     if (index <= stats.expanded)
-      expander.visitSteps(index, (to, _, move) =>
-        steps.push({ action: actionInstanceOf(move), to }),
+      // The state in which the search has stopped can have an error, which ends its steps.
+      runUntilStopped(
+        () =>
+          void expander.visitSteps(index, (to, _, move) =>
+            steps.push({ action: actionInstanceOf(move), to }),
+          ),
       );
     const values = evaluator.valuesOf(stateSpace.state(index));
     yield { index, isInitial: index < stateSpace.initialCount, values, steps };

@@ -6,7 +6,7 @@
  * summary of a definition records in which states each parameter is evaluated, and a call applies
  * that to its arguments.
  */
-import { type Core, type Definition, type Local, partsOf } from './core.ts';
+import { type Core, type CoreOf, type Definition, type Local, partsOf } from './core.ts';
 
 export type Level = 'constant' | 'state' | 'action' | 'temporal';
 
@@ -88,26 +88,28 @@ export function primesParameter({ body }: Callee, param: Local): boolean {
 }
 
 /**
- * For each argument of a call, whether its value would not do, because the callee evaluates it in
- * another state.
- * @param calleeEnv binds what the callee captures
+ * How an argument can be passed. `value` may be computed whenever it is first needed. `early` is
+ * read under ENABLED, so its value has to be computed before that. `name` is read in another state.
  */
-export function argumentsByName(
+export type Passing = 'value' | 'early' | 'name';
+
+/** @param calleeEnv binds what the callee captures */
+export function passingOf(
   { params, body }: Callee,
   args: readonly Core[],
   env: NamedArguments,
   calleeEnv = env,
-): boolean[] {
+): Passing[] {
   const { uses } = summaryOf(body);
   const operators = args.filter(({ kind }) => kind === 'operator');
   const captured = withArguments(without(summaryOf(body), params), calleeEnv);
   const { lambdaUse } = join([captured, ...operators.map((node) => summaryIn(node, env))]);
-  return params.map((param, i) => {
-    if (param.arity > 0 && (lambdaUse & ~CURRENT) !== 0) return true;
+  return params.map((param, i): Passing => {
+    if (param.arity > 0 && (lambdaUse & ~CURRENT) !== 0) return 'name';
     const use = (uses.get(param) ?? 0) | lambdaUse;
-    if ((use & ~CURRENT) === 0) return false;
-    const level = levelOf(args[i] as Core, env);
-    return (use & ~IN_CURRENT) === 0 ? level === 'action' : level !== 'constant';
+    const level = (use & ~CURRENT) === 0 ? 'constant' : levelOf(args[i] as Core, env);
+    if (level === 'constant') return 'value';
+    return (use & ~IN_CURRENT) === 0 && level === 'state' && param.arity === 0 ? 'early' : 'name';
   });
 }
 
@@ -187,10 +189,10 @@ function applied(body: Summary, args: ReadonlyMap<Local, Summary>): Summary {
   let lambdaUse = 0;
   for (const [param, arg] of args) {
     parts.push(usedAs(body.uses.get(param) ?? 0, arg));
-    if (param.arity > 0) lambdaUse |= arg.lambdaUse & ~CURRENT;
+    if (param.arity > 0 && body.uses.has(param)) lambdaUse |= arg.lambdaUse & ~CURRENT;
   }
   const whole = join(parts);
-  // What the body hands to an operator is not tracked, so that may be anything that it mentions.
+  // A summary does not say what is handed to an operator, so that may be anything in the body.
   return lambdaUse === 0 ? whole : usedAs(CURRENT | lambdaUse, whole);
 }
 
@@ -255,6 +257,7 @@ function summarize(
   node: Core,
   ofPart: (part: Core) => Summary,
   ofBody: (callee: Definition) => Summary,
+  expanding: readonly Definition[] = [],
 ): Summary {
   const parts = partsOf(node).map(({ part, binds }) => without(ofPart(part), binds));
   const onState = (use: Use, all = parts) => usedAs(use, join([...all, reading(STATE, CURRENT)]));
@@ -267,7 +270,14 @@ function summarize(
     case 'call': {
       const { definition } = node;
       const args = new Map(definition.params.map((param, i) => [param, parts[i] as Summary]));
-      const call = applied(ofBody(definition), args);
+      const needsOperators = [...args].some(
+        ([{ arity }, { lambdaUse }]) => arity > 0 && lambdaUse > CURRENT,
+      );
+      const body =
+        needsOperators && !expanding.includes(definition)
+          ? summarizeWithOperators(node, ofPart, ofBody, [...expanding, definition])
+          : ofBody(definition);
+      const call = applied(body, args);
       // A variable of an instance is one under ENABLED even if a constant is substituted for it.
       return definition.variableOf === undefined ? call : onState(CURRENT, [call]);
     }
@@ -299,4 +309,24 @@ function summarize(
     default:
       return join(parts);
   }
+}
+
+/** Summarizes the body of a callee anew, for operators that prime what the body hands to them. */
+function summarizeWithOperators(
+  { definition, args }: CoreOf<'call'>,
+  ofPart: (part: Core) => Summary,
+  ofBody: (callee: Definition) => Summary,
+  expanding: readonly Definition[],
+): Summary {
+  const inBody = (node: Core): Summary => {
+    const operator =
+      node.kind === 'invoke' ? args[definition.params.indexOf(node.local)] : undefined;
+    if (node.kind !== 'invoke' || operator?.kind !== 'operator')
+      return summarize(node, inBody, ofBody, expanding);
+    const operands = operator.params.map(
+      (param, i) => [param, inBody(node.args[i] as Core)] as const,
+    );
+    return applied(ofPart(operator.body), new Map(operands));
+  };
+  return inBody(definition.body);
 }

@@ -6,16 +6,9 @@ import { isStackOverflow, TlaError, tooDeep } from '../errors.ts';
 import type { Source, TlaLocation } from '../source.ts';
 import type { Library } from '../stdlib/library.ts';
 import { parseModules } from '../syntax/parse.ts';
-import type {
-  DefinitionUnit,
-  Expr,
-  Field,
-  InstanceUnit,
-  Module,
-  Name,
-  Unit,
-} from '../syntax/tree.ts';
+import type { DefinitionUnit, Expr, Field, InstanceUnit, Module, Unit } from '../syntax/tree.ts';
 import type { Core, Definition, Instance, Local } from './core.ts';
+import { meaningOf, recursiveOrders, requireNew } from './declarations.ts';
 import { checkLevels, requireLevel } from './level-check.ts';
 import { paramsOf, Resolver } from './resolve.ts';
 import { type Entity, type InstanceParam, Scope } from './scope.ts';
@@ -106,7 +99,7 @@ export class Modules {
     this.resolver = new Resolver({
       replaced: (entity) => this.replaced(entity),
       declare: (units, scope) => this.#declareLocal(units, scope),
-      meaningOf: (name, scope) => this.#meaningOf(name, scope),
+      meaningOf: (name, scope) => meaningOf(name, scope, library),
       libraryOf: (name) => library.modulesWith(name),
     });
     const [rootModule] = file;
@@ -189,41 +182,6 @@ export class Modules {
       requireLevel(body, 'state', `the variable ${name} of an instance`);
   }
 
-  /** TLA+ has no shadowing. Names of the community modules are free, as these change over time. */
-  #meaningOf({ name, at }: Name, scope: Scope): string | undefined {
-    const entity = this.#library.owns(at.source) ? undefined : scope.find(name);
-    switch (entity?.kind) {
-      case 'variable':
-      case 'constant':
-        return `a ${entity.kind}`;
-      case 'instance':
-        return 'an instance';
-      case 'local':
-        return 'bound';
-      case 'primitive':
-        return this.#library.isStandard(entity.primitive) ? 'a standard operator' : undefined;
-      case 'definition': {
-        const { source, line } = entity.definition.at;
-        // A submodule has the whole scope of its module, though it sees only what is above it.
-        if (this.#library.owns(source) || (source === at.source && line > at.line))
-          return undefined;
-        return `defined in ${source === at.source ? 'line ' : `${source.name}:`}${line}`;
-      }
-      default:
-        return undefined;
-    }
-  }
-
-  #requireNew(declared: Name, scope: Scope): void {
-    const meaning = this.#meaningOf(declared, scope);
-    if (meaning !== undefined)
-      throw new TlaError(
-        'meaning',
-        `${declared.name} is ${meaning} already: choose another name`,
-        declared.at,
-      );
-  }
-
   #register(module: Module, outer?: Module): void {
     this.#parsed.set(module.name, module);
     if (outer !== undefined) this.#outer.set(module, outer);
@@ -278,11 +236,11 @@ export class Modules {
         case 'recursive':
           return;
         case 'constant':
-          this.#requireNew(unit, scope);
+          requireNew(unit, scope, this.#library);
           scope.add(unit.name, this.#constant(unit, load), order, false, true);
           return;
         case 'variable':
-          this.#requireNew(unit, scope);
+          requireNew(unit, scope, this.#library);
           scope.add(unit.name, this.#variable(unit, load), order, false, true);
           return;
         case 'instance':
@@ -362,7 +320,7 @@ export class Modules {
         `${unit.name} is defined twice: first in line ${before.definition.at.line}`,
         unit.at,
       );
-    this.#requireNew(unit, scope);
+    requireNew(unit, scope, this.#library);
     const inner = new Scope(scope, order);
     const passed = hidden.map((item) => bindInstanceParam(item, inner));
     const own = unit.params.map((param) => this.resolver.bind(param, inner));
@@ -447,7 +405,7 @@ export class Modules {
         if (!isDeclared && scope.own(key) === undefined) scope.add(key, entity, order, local);
       return;
     }
-    this.#requireNew({ name, at }, scope);
+    requireNew({ name, at }, scope, this.#library);
     scope.add(name, { kind: 'instance', name, params: own, open }, order, local);
   }
 
@@ -520,28 +478,6 @@ export class Modules {
     if (isVariable) this.#substitutedVariables.push(definition);
     return { kind: 'definition', definition, hidden };
   }
-}
-
-/**
- * The position of each RECURSIVE declaration, from which on its name is visible.
- * @throws {TlaError} if one has no definition with as many parameters
- */
-function recursiveOrders(units: readonly Unit[]): Map<string, number> {
-  const orders = new Map<string, number>();
-  units.forEach((unit, order) => {
-    if (unit.kind !== 'recursive') return;
-    const { name, arity, at } = unit;
-    const defines = (other: Unit) =>
-      other.kind === 'definition' && other.name === name && other.params.length === arity;
-    if (!units.slice(order).some(defines))
-      throw new TlaError(
-        'meaning',
-        `no definition of ${name} with as many parameters follows this RECURSIVE`,
-        at,
-      );
-    orders.set(name, order);
-  });
-  return orders;
 }
 
 function bindInstanceParam({ key, name, arity }: InstanceParam, scope: Scope): Local {

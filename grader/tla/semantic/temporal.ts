@@ -78,9 +78,17 @@ function unfold(node: Core, calls: number): Core {
 }
 
 function asConditionals({ arms, other, at }: CoreOf<'case'>): Core {
+  const value: Core = { kind: 'literal', value: true, at };
+  // This is an error only in a state in which no arm is true.
+  const someArm: Core = {
+    kind: 'case',
+    arms: arms.map(({ test }) => ({ test, value })),
+    other,
+    at,
+  };
   return arms.reduceRight<Core>(
-    (whenFalse, { test, value }) => ({ kind: 'if', test, whenTrue: value, whenFalse, at }),
-    other ?? { kind: 'failure', message: 'no arm of this CASE is true, and it has no OTHER', at },
+    (whenFalse, { test, value: whenTrue }) => ({ kind: 'if', test, whenTrue, whenFalse, at }),
+    other ?? someArm,
   );
 }
 

@@ -36,7 +36,7 @@ export function less(a: Value, b: Value): boolean {
   return a < b;
 }
 
-export function atMost(a: Value, b: Value): boolean {
+function atMost(a: Value, b: Value): boolean {
   if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('<=', a, b);
   return a <= b;
 }
@@ -46,7 +46,7 @@ export function greater(a: Value, b: Value): boolean {
   return a > b;
 }
 
-export function atLeast(a: Value, b: Value): boolean {
+function atLeast(a: Value, b: Value): boolean {
   if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('>=', a, b);
   return a >= b;
 }

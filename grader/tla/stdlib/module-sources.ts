@@ -363,7 +363,7 @@ RTnow(v) == LET NowNext == now' \in {r \in Real : r > now} /\ UNCHANGED v
     'Naturals',
     String.raw`
 factorial[n \in Nat] == IF n = 0 THEN 1 ELSE n * factorial[n - 1]
-choose(n, k) == factorial[n] \div (factorial[k] * factorial[n - k])`,
+choose(n, k) == IF k > n THEN 0 ELSE factorial[n] \div (factorial[k] * factorial[n - k])`,
   ),
   Quorum: module(
     'Quorum',

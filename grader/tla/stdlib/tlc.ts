@@ -273,7 +273,11 @@ const toJson = (name: string) =>
 export const JSON_MODULE: readonly Primitive[] = [
   toJson('ToJson'),
   toJson('ToJsonArray'),
-  toJson('ToJsonObject'),
+  // TLC numbers the elements of a sequence from 0 here.
+  primitive('ToJsonObject', [0], 'string', (value: Value) => {
+    const data = json(value);
+    return string(JSON.stringify(Array.isArray(data) ? { ...data } : data));
+  }),
   unsupportedIo('JsonSerialize', 2),
   unsupportedIo('JsonDeserialize', 1),
   unsupportedIo('ndJsonSerialize', 2),

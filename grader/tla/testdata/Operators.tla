@@ -1,6 +1,6 @@
 ---- MODULE Operators ----
 \* Values of library operators that are easy to get wrong. TLC, with the community modules, agrees with each.
-EXTENDS Integers, SequencesExt, BagsExt, Graphs, TLCExt
+EXTENDS Integers, SequencesExt, BagsExt, Graphs, TLCExt, Combinatorics, Json
 
 Digits(digit, number) == 10 * number + digit
 ASSUME FoldSet(Digits, 0, {1, 2, 3}) = 123
@@ -25,5 +25,6 @@ ASSUME ~IsBipartiteWithPartitions(Loop, {1}, {2})
 ASSUME IsFiniteSet(SUBSET (1..2000)) /\ IsFiniteSet([1..2000 -> 1..3]) /\ ~IsFiniteSet(Nat)
 ASSUME [[n \in Nat |-> n] EXCEPT ![3] = @ + 1][3] = 4
 ASSUME \exists n \in 1..2 : \forall m \in 1..2 : n >= m
+ASSUME choose(1, 2) = 0 /\ ToJsonObject(<<7>>) = "{\"0\":7}"
 ASSUME TLCGetOrDefault(7, "none") = "none"
 ====

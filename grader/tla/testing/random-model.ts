@@ -168,6 +168,17 @@ class Generator {
       comparison,
       () => this.#junction(this.#pick(['/\\', '\\/', '\\/']), part(scope), part(scope)),
       () => this.#quantified(this.#pick(['\\A', '\\E']), scope, part),
+      () => {
+        if (this.#actions.length === 0) return comparison();
+        const [action, wanted] = [this.#pick(this.#actions), this.#number(scope, 1)];
+        return term(
+          `ENABLED (${action.text} /\\ ${variable}' = ${wanted.text})`,
+          (from, _, bound) =>
+            this.#states.some(
+              (to) => to[variable] === wanted.of(from, to, bound) && action.of(from, to, bound),
+            ),
+        );
+      },
       () => (this.#actions.length === 0 ? comparison() : this.#enabled(this.#pick(this.#actions))),
     );
   }

@@ -1,6 +1,6 @@
 /**
  * Rewrites a specification in random ways that keep its meaning: a subformula gets a name, becomes
- * an argument, or is wrapped in a LET or a quantifier, and the whole module becomes an instance.
+ * an argument or takes a variable as one, or is wrapped in a LET or a quantifier, and the whole module becomes an instance.
  * A checker must give the same answer for the result.
  */
 import type { ModelSources } from '../model.ts';
@@ -68,6 +68,7 @@ class Rewriter {
   /** Patterns of the names whose definitions are temporal, and of those that hold a `[][A]_v`. */
   readonly #temporal = ['"(always|eventually|fair|~>|Spec)"'];
   readonly #boxed = ['"(box|Spec)"'];
+  readonly #variables: string[] = [];
   #names = 0;
 
   constructor(random: () => number) {
@@ -76,6 +77,7 @@ class Rewriter {
 
   units(units: readonly Unit[]): string {
     for (const unit of units) {
+      if (unit.kind === 'variable') this.#variables.push(unit.name);
       if (unit.kind === 'definition')
         for (const patterns of [this.#temporal, this.#boxed])
           if (mentions(unit.body, patterns)) patterns.push(`"${unit.name.replace(/\W/g, '\\$&')}"`);
@@ -98,7 +100,7 @@ class Rewriter {
       !/^[a-z]/.test(expr.name);
     if (isFixed || isOperator || this.#random() >= RATE) return this.#print(expr, position);
     const name = `r${++this.#names}`;
-    const choice = Math.floor(this.#random() * 6);
+    const choice = Math.floor(this.#random() * 8);
     if (choice < 2 && WITHOUT_BINDERS.has(expr.kind)) {
       let operand: string | undefined;
       const body = this.#print(expr, { ...position, scope: undefined }, (part, text) => {
@@ -118,6 +120,14 @@ class Rewriter {
       const call = scope.length === 0 ? name : `${name}(${scope})`;
       this.#lines.push(`${call} == ${text}`);
       return call;
+    }
+    if (choice > 5 && this.#variables.length > 0) {
+      const variable = this.#variables[Math.floor(this.#random() * this.#variables.length)];
+      const body = text.replace(
+        new RegExp(`(?<![.!"\\w])${variable}(?![\\w"]| (\\|->|:))`, 'g'),
+        `${name}p`,
+      );
+      return `(LET ${name}(${name}p) == ${body} IN ${name}(LET ${name}v == ${variable} IN ${name}v))`;
     }
     const isTemporal = mentions(expr, this.#temporal);
     if (choice === 4 && isFormula && !(isTemporal && mentions(expr, this.#boxed)))
