@@ -8,6 +8,8 @@ export {
   counter,
   fencedLock,
   growOnlySet,
+  type KvInput,
+  type KvOutput,
   kv,
   type LookAhead,
   type Model,

@@ -5,8 +5,9 @@ import {
   exampleLeftovers,
   type Requirement,
   testCpuMs,
-  updateHandout,
+  variantsThatDoNotBuild,
 } from '../../grader/authoring/check.ts';
+import { describeFreePoints } from '../../grader/authoring/free-points.ts';
 import {
   isKilled,
   killMatrix,
@@ -14,13 +15,17 @@ import {
   type MatrixRow,
   matrixLines,
 } from '../../grader/authoring/matrix.ts';
-import { isOnServers, type Lab } from '../../grader/lab/lab.ts';
+import { checkSoundness, describeFailure, REFERENCE } from '../../grader/authoring/soundness.ts';
+import type { CatalogEntry } from '../../grader/lab/catalog.ts';
+import { isOnServers, isSimulated, type Lab, runnableOf } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
-import { baseFolderOf } from '../../grader/os/paths.ts';
+import { baseFolderOf, workspaceOf } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
+import { checkGeneratedBlocks } from '../authoring/handout.ts';
 import { defineCommand } from '../command.ts';
 import { typeErrors } from '../grading/typecheck.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { ProgressLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { labFolder, requireInstructorCopy } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
@@ -40,7 +45,11 @@ export const command = defineCommand({
       help: `seeds of each scenario for the solution (default: ${SEEDS.simulated}; on servers ${SEEDS.onServers})`,
     },
     matrix: { type: 'flag', help: 'only show which scenario finds which planted bug' },
-    update: { type: 'flag', help: 'first rewrite the contract in the handout from its clauses' },
+    update: { type: 'flag', help: 'rewrite the generated blocks of the handout' },
+    soundness: {
+      type: 'flag',
+      help: 'only run the solution and each variant, with all seeds of all scenarios and hunts',
+    },
     mutate: { type: 'flag', help: 'only show which mechanical mutants pass lab test' },
     program: {
       type: 'texts',
@@ -57,11 +66,14 @@ export const command = defineCommand({
     skipKilled: { type: 'flag', help: 'leave out the mutants that were killed last time' },
     recheck: { type: 'flag', help: 'also run the mutants that survivors.txt explains' },
   },
-  async run(ui, { lab: slug, seeds: seedsOption, matrix, update, mutate, ...mutation }) {
+  async run(ui, { lab: slug, seeds: seedsOption, matrix, update, mutate, soundness, ...mutation }) {
     requireInstructorCopy('lab check');
     const entry = findLab(slug);
-    if (mutate && (matrix || update)) {
-      const what = `--mutate does not go with ${matrix ? '--matrix' : '--update'}`;
+    const [mode, other] = Object.entries({ soundness, mutate, matrix, update }).flatMap(
+      ([name, isGiven]) => (isGiven ? name : []),
+    );
+    if (other !== undefined && mode !== 'matrix') {
+      const what = `--${mode} does not go with --${other}`;
       throw new UsageError({ what, todo: 'run one after the other' });
     }
     if (mutate) {
@@ -75,6 +87,7 @@ export const command = defineCommand({
       throw new UsageError({ what, todo: 'add --mutate' });
     }
     if (matrix) return printMatrix(ui, await entry.load(), await entry.mutants());
+    if (soundness) return printSoundness(ui, entry, seedsOption ?? SEEDS.simulated);
     const types = await typeProblems(slug);
     // Types are checked before the lab is loaded, because the compiler's errors are clearer than a
     // load error.
@@ -84,17 +97,35 @@ export const command = defineCommand({
       ui.out('', 'Everything else is checked once this holds.');
       return 1;
     }
-    const [lab, mutants] = await Promise.all([entry.load(), entry.mutants()]);
+    const [lab, mutants, variants] = await Promise.all([
+      entry.load(),
+      entry.mutants(),
+      entry.variants(),
+    ]);
     const seeds = seedsOption ?? (isOnServers(lab) ? SEEDS.onServers : SEEDS.simulated);
-    if (update) updateHandout(lab);
     const bugs = `${mutants.length} planted bug${mutants.length === 1 ? '' : 's'}`;
     ui.err(`${lab.title}: ${bugs}, ${seeds} seeds of each scenario`);
-    const requirements = await checkLab({
+    const progress = new ProgressLine();
+    const checked = await checkLab({
       lab,
       mutants,
+      variants,
       seeds,
-      onRequirement: (claim) => printRequirement(ui, claim),
+      onProgress: (runs) => progress.update({ type: 'seeds', ...runs }),
+      onRequirement(claim) {
+        progress.clear();
+        printRequirement(ui, claim);
+      },
     });
+    const blocks = await checkGeneratedBlocks({ lab, mutants, update: update ?? false });
+    printRequirement(ui, blocks);
+    if (blocks.written.length > 0)
+      printNote(ui, `written into the handout: ${blocks.written.join(', ')}`);
+    const requirements = [...checked, blocks];
+    const workspace = workspaceOf(slug);
+    // A lab of the course has a test for this, and an installed one lacks its `no-ops.ts`.
+    if (workspace !== undefined && isSimulated(lab))
+      for (const sentence of await describeFreePoints(lab, workspace)) printNote(ui, sentence);
     const cpuMs = await testCpuMs(lab);
     if (cpuMs !== undefined)
       ui.out(`- one lab test takes ${(cpuMs / 1000).toFixed(1)} s of CPU here`);
@@ -104,7 +135,7 @@ export const command = defineCommand({
       ui.out('- types are not checked without TypeScript: npm install --save-dev typescript');
     }
     for (const leftover of exampleLeftovers(lab))
-      ui.out(...wrap(`- still as in the example: ${leftover}`, 78));
+      printNote(ui, `still as in the example: ${leftover}`);
     const failedCount = requirements.filter(({ problems }) => problems.length > 0).length;
     ui.out(
       '',
@@ -115,6 +146,36 @@ export const command = defineCommand({
     return failedCount === 0 ? 0 : 1;
   },
 });
+
+function printNote(ui: Ui, text: string): void {
+  ui.out(...wrap(text, 76).map((line, i) => `${i === 0 ? '-' : ' '} ${line}`));
+}
+
+/** Returns 1 if a scenario or a hunt fails a correct program. */
+async function printSoundness(ui: Ui, entry: CatalogEntry, seeds: number): Promise<number> {
+  const [lab, variants] = await Promise.all([entry.load(), entry.variants()]);
+  if (!isSimulated(lab)) {
+    const what = `--soundness is for simulated labs, and ${lab.slug} is none`;
+    throw new UsageError({ what, todo: `lab check ${lab.slug} runs its variants` });
+  }
+  const correct = [REFERENCE, ...variants];
+  const claim = `no correct program fails, of ${correct.length}`;
+  let problems = await variantsThatDoNotBuild(lab, correct);
+  if (problems.length === 0) {
+    const progress = new ProgressLine();
+    const { runs, falsePositives } = await checkSoundness({
+      lab,
+      scenarios: runnableOf(lab),
+      programs: correct.map((program) => ({ program, seeds })),
+      onProgress: (counts) => progress.update({ type: 'seeds', ...counts }),
+    });
+    progress.clear();
+    ui.err(`${lab.title}: ${runs} runs`);
+    problems = falsePositives.map(describeFailure);
+  }
+  printRequirement(ui, { claim, problems });
+  return problems.length === 0 ? 0 : 1;
+}
 
 function printRequirement(ui: Ui, { claim, problems }: Requirement): void {
   const { colours } = ui.style;

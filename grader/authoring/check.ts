@@ -4,26 +4,37 @@
  * scenario has hints. Each problem is reported with what to do about it.
  */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { grade } from '../grading/grade.ts';
 import type { GradeOptions } from '../grading/options.ts';
 import { replay, withSession } from '../grading/replay.ts';
-import { isSimulated, type Lab, pointsOfPart, scenariosOf, seedCounts } from '../lab/lab.ts';
-import type { Mutant } from '../lab/mutant.ts';
-import { writeAtomically } from '../os/files.ts';
+import {
+  huntsOf,
+  isSimulated,
+  type Lab,
+  pointsOfPart,
+  runnableOf,
+  scenariosOf,
+  seedCounts,
+} from '../lab/lab.ts';
+import type { Mutant, Variant } from '../lab/mutant.ts';
+import { readText } from '../os/files.ts';
 import { baseFolderOf, labFolder, solutionFolder } from '../os/paths.ts';
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { clauseProblemsOf, envelopeProblemsOf, type Kill } from './clause-coverage.ts';
-import { CONTRACT_MARKERS, withContract } from './contract-text.ts';
+import { CONTRACT_MARKERS } from './contract-text.ts';
 import { newLab } from './new.ts';
+import { checkSoundness, describeFailure, REFERENCE } from './soundness.ts';
 
 export interface LabCheckOptions {
   readonly lab: Lab;
   readonly mutants: readonly Mutant[];
+  readonly variants: readonly Variant[];
   /** The number of seeds per scenario that the solution must pass, to detect flakiness. */
   readonly seeds: number;
+  readonly onProgress?: (runs: { done: number; total: number }) => void;
   readonly onRequirement?: (claim: Requirement) => void;
 }
 
@@ -38,9 +49,11 @@ export interface Requirement {
 export async function checkLab(options: LabCheckOptions): Promise<readonly Requirement[]> {
   const requirements: Requirement[] = [];
   const state = { ...options, kills: [] };
-  const { lab } = options;
+  const { lab, variants } = options;
   const checks = [
     ...CHECKS,
+    ...(isSimulated(lab) && lab.hunts !== undefined ? [HUNTS_CHECK] : []),
+    ...(variants.length > 0 ? [VARIANTS_CHECK] : []),
     ...(lab.clauses === undefined ? [] : CONTRACT_CHECKS),
     ...(isSimulated(lab) && lab.envelope !== undefined ? [ENVELOPE_CHECK] : []),
   ];
@@ -52,13 +65,14 @@ export async function checkLab(options: LabCheckOptions): Promise<readonly Requi
   return requirements;
 }
 
-const REUSABLE_LINE = /^\/\*\* \w+, |^Three for each scenario/;
+const REUSABLE_LINE = /^Three for each scenario/;
 
 /**
  * The files that still contain placeholder sentences from `lab new`, each with one such sentence.
  */
 export function exampleLeftovers({ slug }: Lab): readonly string[] {
   return [...newLab(slug, { isInCourse: true })].flatMap(([name, example]) => {
+    if (!/\/lab\.ts$|\.md$/.test(name)) return [];
     const text = readOrEmpty(join(baseFolderOf(slug), name));
     const sentences = example.split('\n').filter((line) => /^[/A-Z].*[.?]( \*\/)?$/.test(line));
     const leftover = sentences.find((line) => !REUSABLE_LINE.test(line) && text.includes(line));
@@ -104,8 +118,15 @@ const CHECKS: readonly (readonly [string, Check])[] = [
 /** These apply to a lab that declares its contract as clauses. */
 const CONTRACT_CHECKS: readonly (readonly [string, Check])[] = [
   ['each clause is checked, and catches a planted bug', (s) => clauseProblemsOf(s.lab, s.kills)],
-  ['the handout states the contract as it is declared', checkContractText],
+  ['the handout states the contract as it is declared', checkContractMarkers],
 ];
+
+const HUNTS_CHECK: readonly [string, Check] = ['no hunt fails the solution', checkHuntsPass];
+
+const VARIANTS_CHECK: readonly [string, Check] = ['no correct variant fails', checkVariantsPass];
+
+/** Hunts are long, and variants many, so they get this many times fewer seeds than scenarios. */
+const SEED_DIVISOR = { hunts: 4, variants: 20 };
 
 const ENVELOPE_CHECK: readonly [string, Check] = [
   'the hunts cover the envelope',
@@ -174,23 +195,59 @@ function checkHandout({ lab }: LabCheckOptions): string[] {
   ];
 }
 
-function checkContractText({ lab }: LabCheckOptions): string[] {
-  const handout = readOrEmpty(handoutOf(lab));
-  const current = withContract(handout, lab);
-  if (current === undefined)
-    return [`put the lines ${CONTRACT_MARKERS.join(' and ')} below "## The contract"`];
-  return current === handout ? [] : [`it is out of date: lab check ${lab.slug} --update`];
-}
-
-/** Rewrites the generated contract in the handout, if there is one. */
-export function updateHandout(lab: Lab): void {
-  const current = withContract(readOrEmpty(handoutOf(lab)), lab);
-  if (current !== undefined) writeAtomically(handoutOf(lab), current);
+function checkContractMarkers({ lab }: LabCheckOptions): string[] {
+  if (readOrEmpty(handoutOf(lab)).includes(CONTRACT_MARKERS[0])) return [];
+  return [`put the lines ${CONTRACT_MARKERS.join(' and ')} below "## The contract"`];
 }
 
 async function checkSolutionPasses({ lab, seeds }: LabCheckOptions): Promise<string[]> {
   const report = await gradeUnblocked(lab, solution(lab), { count: seeds });
   return unpassedScenariosOf(report).map(describeResult);
+}
+
+async function checkHuntsPass({ lab, seeds, onProgress }: LabCheckOptions): Promise<string[]> {
+  if (!isSimulated(lab)) return [];
+  const programs = [{ program: REFERENCE, seeds: Math.ceil(seeds / SEED_DIVISOR.hunts) }];
+  const result = await checkSoundness({ lab, scenarios: huntsOf(lab), programs, onProgress });
+  return result.falsePositives.map(describeFailure);
+}
+
+async function checkVariantsPass(options: LabCheckOptions): Promise<string[]> {
+  const { lab, variants, onProgress } = options;
+  const seeds = Math.ceil(options.seeds / SEED_DIVISOR.variants);
+  const unbuilt = await variantsThatDoNotBuild(lab, variants);
+  if (unbuilt.length > 0) return unbuilt;
+  if (isSimulated(lab)) {
+    const programs = variants.map((program) => ({ program, seeds }));
+    const result = await checkSoundness({ lab, scenarios: runnableOf(lab), programs, onProgress });
+    return result.falsePositives.map(describeFailure);
+  }
+  const problems: string[] = [];
+  for (const { name, edit, mayFail = {} } of variants) {
+    const report = await gradeUnblocked(lab, solution(lab), { count: seeds }, { edits: edit });
+    const failed = unpassedScenariosOf(report).filter(({ id }) => mayFail[id] === undefined);
+    problems.push(...failed.map((result) => `${name}: ${describeResult(result)}`));
+  }
+  return problems;
+}
+
+/** A sentence for each variant whose edits do not apply or do not compile. */
+export async function variantsThatDoNotBuild(
+  lab: Lab,
+  variants: readonly Variant[],
+): Promise<string[]> {
+  const problems: string[] = [];
+  for (const { name, edit } of variants) {
+    const report = await gradeUnblocked(
+      lab,
+      solution(lab),
+      { list: [1] },
+      { only: [], edits: edit },
+    );
+    if (report.problems.length > 0)
+      problems.push(`${name} does not build: ${report.problems[0]?.text}`);
+  }
+  return problems;
 }
 
 async function checkSkeletonFails({ lab }: LabCheckOptions): Promise<string[]> {
@@ -294,4 +351,4 @@ async function collectInParallel<T>(
   return results.flat();
 }
 
-const readOrEmpty = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
+const readOrEmpty = (path: string) => (existsSync(path) ? readText(path) : '');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { SimulatedLab } from '../lab/lab.ts';
 import { emptyLab } from '../testing/run.ts';
-import { contractText, withContract } from './contract-text.ts';
+import { contractText } from './contract-text.ts';
 
 const CONNECTED = 'While a majority is connected';
 
@@ -43,14 +43,4 @@ test('the contract states the envelope, and the clauses by precondition', () => 
 
     - At most one value is chosen, even for $& dollars."
   `);
-});
-
-test('only the generated block of a handout is rewritten, with the line ends that it has', () => {
-  const handout = '# Lab\r\n<!-- generated: contract -->\r\nold\r\n<!-- end -->\r\nMore\r\n';
-  const updated = withContract(handout, lab) ?? '';
-  expect(updated).toMatch(/^# Lab\r\n<!-- generated: contract -->\r\n.*<!-- end -->\r\nMore\r\n$/s);
-  expect(updated).toContain('for $& dollars');
-  expect(updated).not.toMatch(/old|[^\r]\n/);
-  expect(withContract(updated, lab)).toBe(updated);
-  expect(withContract('# Lab\n', lab)).toBeUndefined();
 });

@@ -10,16 +10,7 @@ import type { NodeCounts } from '../sim/names.ts';
 
 export const CONTRACT_MARKERS = ['<!-- generated: contract -->', '<!-- end -->'] as const;
 
-const BLOCK = new RegExp(CONTRACT_MARKERS.join(String.raw`[\s\S]*?`));
 const COLUMNS = 120;
-
-/** The handout with its contract generated anew; undefined if it lacks the markers. */
-export function withContract(handout: string, lab: Lab): string | undefined {
-  if (!BLOCK.test(handout)) return undefined;
-  const block = CONTRACT_MARKERS.join(`\n\n${contractText(lab)}\n\n`);
-  const lineEnd = handout.includes('\r\n') ? '\r\n' : '\n';
-  return handout.replace(BLOCK, () => block.replaceAll('\n', lineEnd));
-}
 
 export function contractText(lab: Lab): string {
   const envelope = isSimulated(lab) ? lab.envelope : undefined;

@@ -97,7 +97,10 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
  * those.
  */
 function contractSuite(lab: Lab): Suite {
-  const tests = ['contract', 'messages', 'no-op'].map((name) => `tests/contract/${name}.ts`);
+  const tests = [
+    ...['contract', 'messages'].map((name) => `tests/contract/${name}.ts`),
+    ...['free-points', 'no-op-programs'].map((name) => `grader/authoring/${name}.ts`),
+  ];
   const reporting = ['grader/report/terminal.ts', 'grader/results'];
   const own = [contractTestOf(lab), `solutions/${lab.slug}/messages.txt`];
   return {
@@ -118,7 +121,10 @@ function soundnessSuite(lab: Lab): Suite {
     name: `${lab.slug}:variants`,
     command,
     lane: 'cpu',
-    inputs: { labs: [lab.slug], paths: ['scripts/verify/soundness.ts'] },
+    inputs: {
+      labs: [lab.slug],
+      paths: ['scripts/verify/soundness.ts', 'grader/authoring/soundness.ts'],
+    },
     reseeded: (firstSeed) => `${command} --first-seed ${firstSeed}`,
   };
 }

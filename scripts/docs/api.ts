@@ -1,8 +1,8 @@
 /** The references of `faultlab/node`, of `Cluster` and of `faultlab`, from their doc comments. */
 import { join, relative } from 'node:path';
+import { codeBlock, table } from '../../cli/authoring/markdown.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import { type Declaration, exportOf, exportsOf } from './declarations.ts';
-import { codeBlock, table } from './markdown.ts';
 
 const GRADER = join(ROOT, 'grader');
 

@@ -1,6 +1,7 @@
 /** The reference of all commands: the help that `lab` derives from their declarations. */
+
+import { cell, codeBlock, table } from '../../cli/authoring/markdown.ts';
 import { collectDeclarations, main } from '../../cli/main.ts';
-import { cell, codeBlock, table } from './markdown.ts';
 
 export async function commandReference(): Promise<string> {
   const listed = Object.entries(await collectDeclarations()).flatMap(([name, { summary }]) =>

@@ -1,7 +1,7 @@
 /** The reference of Faultlab's own environment variables. The source decides which there are. */
 import { execFileSync } from 'node:child_process';
+import { table } from '../../cli/authoring/markdown.ts';
 import { ROOT } from '../../grader/os/root.ts';
-import { table } from './markdown.ts';
 
 const VARIABLES: Readonly<Record<string, { readonly what: string; readonly unset: string }>> = {
   FAULTLAB_BACKEND: {

@@ -1,3 +1,5 @@
+import type { Blocks } from '../../cli/authoring/blocks.ts';
+import { cell, table } from '../../cli/authoring/markdown.ts';
 import { NAME_CHARS_MAX } from '../../grader/bundler/file-names.ts';
 import { MESSAGE_BYTES_MAX } from '../../grader/cluster/delivery.ts';
 import { LOG_LINES_MAX } from '../../grader/cluster/process.ts';
@@ -16,8 +18,6 @@ import {
   type ExpectedOutcome,
   OTHERS,
 } from '../../grader/testdata/hostile/cases.ts';
-import type { Blocks } from './blocks.ts';
-import { cell, table } from './markdown.ts';
 
 export const isolationBlocks: Blocks = {
   limits: limitsTable,

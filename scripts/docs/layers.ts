@@ -45,5 +45,6 @@ export const CLI_LAYERS = {
   tla: '`lab tla`: its worker thread, checkpoints, TLC',
   grading: '`lab test`: type errors, watch mode, the debugger, hints',
   open: '`lab open`: the local server behind the application',
+  authoring: 'the generated blocks of handouts and of other pages',
   commands: 'one file for each command, and the list of all',
 } as const;

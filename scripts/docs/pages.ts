@@ -4,19 +4,20 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Blocks, rewriteBlocks } from '../../cli/authoring/blocks.ts';
+import { handoutBlocks } from '../../cli/authoring/handout-blocks.ts';
+import { table } from '../../cli/authoring/markdown.ts';
+import { failureBlock } from '../../cli/authoring/samples.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { formats } from '../../grader/report/formats/index.ts';
 import { reportJsonSchema } from '../../grader/report/schema.ts';
 import { clusterMembers, faultlabExports, nodeApi } from './api.ts';
-import { type Blocks, rewriteBlocks } from './blocks.ts';
 import { commandReference } from './commands.ts';
 import { environmentTable } from './environment.ts';
-import { handoutBlocks } from './handouts.ts';
+import { historyBlock } from './history-sample.ts';
 import { isolationBlocks } from './isolation.ts';
 import { CLI_LAYERS, GRADER_LAYERS } from './layers.ts';
-import { table } from './markdown.ts';
-import { failureBlock, historyBlock } from './samples.ts';
 import { syllabusBlocks } from './syllabus.ts';
 
 const PAGES: Readonly<Record<string, Blocks>> = {
@@ -46,7 +47,7 @@ export async function pages(pathFilter = ''): Promise<ReadonlyMap<string, string
   const result = new Map<string, string>();
   const add = async (file: string, blocksOf: () => Blocks | Promise<Blocks>) => {
     if (!file.includes(pathFilter)) return;
-    result.set(file, await rewriteBlocks(readFileSync(file, 'utf8'), await blocksOf()));
+    result.set(file, await rewriteBlocks(readFileSync(file, 'utf8'), await blocksOf(), ROOT));
   };
   for (const [path, blocks] of Object.entries(PAGES)) await add(join(ROOT, path), () => blocks);
   for (const { slug, load, mutants } of course) {

@@ -1,10 +1,10 @@
 /** The tables of the syllabus, from the definitions of the labs and `labs/syllabus.json`. */
 import { relative } from 'node:path';
+import type { Blocks } from '../../cli/authoring/blocks.ts';
+import { table } from '../../cli/authoring/markdown.ts';
 import { type CatalogEntry, outages, syllabus } from '../../grader/lab/catalog.ts';
 import { hoursOf, loadStep, prerequisitesOf, tracks } from '../../grader/lab/tracks.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
-import type { Blocks } from './blocks.ts';
-import { table } from './markdown.ts';
 
 export const syllabusBlocks = {
   size: () => `The course has ${syllabus.length} labs and ${outages.length} famous outages.`,

@@ -11,19 +11,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProgressLine } from '../../cli/terminal/progress.ts';
-import { runTasks } from '../../grader/authoring/bulk-runs.ts';
+import { checkSoundness, describeFailure, REFERENCE } from '../../grader/authoring/soundness.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, runnableOf, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Variant } from '../../grader/lab/mutant.ts';
-import { hasVariations } from '../../grader/lab/scenario.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
-
-/**
- * A sweep makes hundreds of runs of each seed, so such a scenario gets this many times fewer seeds.
- */
-const SWEEP_COST = 20;
-const REFERENCE: Variant = { name: 'reference', what: '', edit: [] };
 
 const options = parseOptions('soundness', {
   lab: { type: 'string' },
@@ -50,68 +43,37 @@ function selectPrograms({ slug }: SimulatedLab, variants: readonly Variant[]): V
   return all.filter(({ name }) => names.has(name));
 }
 
-function tasksOf(lab: SimulatedLab, program: Variant) {
-  const seeds = program === REFERENCE ? referenceSeeds : variantSeeds;
-  if (seeds === 0) return [];
+/** Prints each scenario that fails a program, and returns the number of false positives. */
+async function countFalsePositives(
+  lab: SimulatedLab,
+  programs: readonly Variant[],
+): Promise<number> {
   const runnable = runnableOf(lab);
   const ids = selectNames(
     'scenario',
     runnable.map(({ id }) => id),
     options.scenario,
   );
-  const scenarios = runnable
-    .filter(({ id }) => ids.has(id))
-    .map((scenario) => ({
-      id: scenario.id,
-      seeds: hasVariations(scenario) ? Math.ceil(seeds / SWEEP_COST) : seeds,
-      firstSeed,
-    }));
-  // With many more seeds than the others, one task for the reference would keep a core busy long
-  // after the rest.
-  const groups = seeds > variantSeeds ? scenarios.map((scenario) => [scenario]) : [scenarios];
-  return groups.map((group) => ({
-    lab: lab.slug,
-    edit: program.edit,
-    scenarios: group,
-    stopAtFailure: false,
-    program,
-  }));
-}
-
-/** Prints each scenario that fails a program, and returns the number of false positives. */
-async function countFalsePositives(
-  lab: SimulatedLab,
-  programs: readonly Variant[],
-): Promise<number> {
-  const tasks = programs.flatMap((program) => tasksOf(lab, program));
-  const total = tasks
-    .flatMap(({ scenarios }) => scenarios)
-    .reduce((sum, { seeds }) => sum + seeds, 0);
   const progress = new ProgressLine();
-  let runs = 0;
-  let falsePositives = 0;
-  await runTasks(tasks, ({ program: { name, mayFail = {} } }, cells) => {
-    for (const { scenario, seeds, failures } of cells) {
-      runs += seeds;
-      progress.update({ type: 'seeds', done: runs, total });
-      const [first] = failures;
-      if (first === undefined) continue;
-      const excuse = mayFail[scenario];
-      const isWrong =
-        excuse === undefined || failures.some(({ verdict }) => verdict === 'undecided');
-      if (isWrong) falsePositives++;
+  const { runs, falsePositives } = await checkSoundness({
+    lab,
+    scenarios: runnable.filter(({ id }) => ids.has(id)),
+    programs: programs.map((program) => ({
+      program,
+      seeds: program === REFERENCE ? referenceSeeds : variantSeeds,
+    })),
+    firstSeed,
+    onProgress: (counts) => progress.update({ type: 'seeds', ...counts }),
+    onFailure(failure) {
       progress.clear();
-      const examples = failures.slice(0, 4).map(({ seed }) => seed);
-      const count = `${failures.length}/${seeds} seeds (${examples.join(' ')})`;
-      console.log(`${isWrong ? '✗' : '·'} ${name}  ${scenario}  ${count}  ${first.ruleId}`);
-      console.log(`    ${excuse ?? first.evidence.slice(0, 400)}`);
-    }
+      console.log(`${failure.excuse === undefined ? '✗' : '·'} ${describeFailure(failure)}`);
+    },
   });
   progress.clear();
   console.log(
-    `${lab.slug}: ${programs.length} correct programs, ${runs} runs, ${falsePositives} false positives`,
+    `${lab.slug}: ${programs.length} correct programs, ${runs} runs, ${falsePositives.length} false positives`,
   );
-  return falsePositives;
+  return falsePositives.length;
 }
 
 const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isSimulated);

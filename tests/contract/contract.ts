@@ -18,6 +18,8 @@ import {
   envelopeProblemsOf,
   type Kill,
 } from '../../grader/authoring/clause-coverage.ts';
+import { runReference, scenariosPassedBy } from '../../grader/authoring/free-points.ts';
+import { noOpPrograms } from '../../grader/authoring/no-op-programs.ts';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import {
@@ -26,7 +28,6 @@ import {
   pointsOfPart,
   type SimulatedLab,
   scenariosOf,
-  seedCounts,
 } from '../../grader/lab/lab.ts';
 import type { Mutant, NoOpPrograms } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
@@ -37,7 +38,6 @@ import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { LONG, lazy, messageTests, QUICK } from './messages.ts';
-import { noOpPrograms, type Resource } from './no-op.ts';
 
 const { createColors } = picocolors;
 async function bundle(
@@ -59,33 +59,6 @@ async function open(...args: Parameters<typeof bundle>): Promise<SimulationSessi
 /** `npm run soundness` tries more seeds. */
 const FIRST_SEED = 1;
 
-/** Runs the reference in each scenario, and notes whether it needed the network or its disk. */
-async function runReference(lab: SimulatedLab, solution: string, scenarios: readonly Scenario[]) {
-  const runs = new Map<Scenario, { first: SeedResult; needs: ReadonlySet<Resource> }>();
-  let needs = new Set<Resource>();
-  const instrumented: SimulatedLab = {
-    ...lab,
-    prepare(cluster, scenario) {
-      cluster.onBoot((node) => {
-        if (cluster.diskBytes(node) > 0) needs.add('disk');
-      });
-      lab.prepare?.(cluster, scenario);
-    },
-    invariants: (scenario) => [
-      { name: 'uses the network', onSend: () => void needs.add('network') },
-      ...lab.invariants(scenario),
-    ],
-  };
-  const session = await open(instrumented, solution);
-  for (const scenario of scenarios) {
-    needs = new Set();
-    const { result: first } = await session.run(scenario, FIRST_SEED);
-    runs.set(scenario, { first, needs });
-  }
-  session.close();
-  return runs;
-}
-
 /** Loads what the lab declares about no-op programs; see `grader/lab/mutant.ts`. */
 async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
   const file = join(solution, 'no-ops.ts');
@@ -104,17 +77,6 @@ async function firstFailure(session: SimulationSession, scenario: Scenario, coun
     return (await session.run(scenario, seed, { keepTrace: true, plan })).result;
   }
   return undefined;
-}
-
-async function passes(
-  session: SimulationSession,
-  scenario: Scenario,
-  seeds: number,
-): Promise<boolean> {
-  for (let seed = 1; seed <= seeds; seed++) {
-    if ((await session.run(scenario, seed)).result.verdict !== 'passed') return false;
-  }
-  return true;
 }
 
 /** Formats a failing run as a student sees it, before shrinking. */
@@ -227,7 +189,7 @@ function testPointsAreEarned(
   noOps: Awaited<ReturnType<typeof noOpPrograms>>,
   scenarios: readonly Scenario[],
 ): void {
-  const referenceRuns = lazy(() => runReference(lab, solution, scenarios));
+  const referenceRuns = lazy(() => runReference(lab, scenarios));
   const others = scenariosOf(lab).filter(
     (scenario) => !scenarios.some(({ id }) => id === scenario.id),
   );
@@ -246,16 +208,10 @@ function testPointsAreEarned(
     secondSession.close();
   });
 
-  for (const { behaviour, loaded, isTestedBy, earns } of noOps) {
+  for (const noOp of noOps) {
+    const { behaviour, earns } = noOp;
     test(`a program that ${behaviour} earns only what is listed`, QUICK, async () => {
-      const passed: string[] = [];
-      const session = await openLoaded(lab, loaded);
-      for (const [scenario, { needs }] of await referenceRuns()) {
-        const seeds = seedCounts(lab, scenario).test;
-        if (isTestedBy(scenario, needs) && (await passes(session, scenario, seeds)))
-          passed.push(scenario.id);
-      }
-      session.close();
+      const passed = await scenariosPassedBy(lab, noOp, await referenceRuns());
       const listed = Object.keys(earns).filter((id) => !others.some((other) => other.id === id));
       const hint = `scenarios that it passes, and those that solutions/${lab.slug}/no-ops.ts lists; does a "never" lack its "but then it does"?`;
       expect(passed, hint).toEqual(listed);

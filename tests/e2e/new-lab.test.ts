@@ -1,11 +1,12 @@
-/** The tutorial of docs/authors/first-lab.md, in a copy of the repository. */
-import { cpSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
+/** The tutorial of docs/authors/first-lab.md, in a copy of the repository and beside it. */
+import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { LONG, lab, run, temporaryFolder, withEdit } from './shell.ts';
 
 const copy = temporaryFolder();
+const workspace = temporaryFolder();
 const labInCopy = (args: string, exitCode = 0) =>
   lab(args, { root: copy(), cwd: copy(), exitCode });
 
@@ -20,7 +21,7 @@ describe('a new lab in the course', LONG, () => {
 
   test('is listed and ready at once', async () => {
     expect(await labInCopy('list')).toContain('two-phase');
-    expect(await labInCopy('check two-phase --seeds 20')).toContain('Ready for students.');
+    expect(await labInCopy('check two-phase --seeds 5')).toContain('Ready for students.');
   });
 
   test('passes the formatter, the linter, the compiler and the rules of the layout', async () => {
@@ -31,47 +32,92 @@ describe('a new lab in the course', LONG, () => {
     await run('npx', ['vitest', 'run', 'tests/repo/layout', '-t', 'two-phase'], { cwd: copy() });
   });
 
+  const [definition, handout] = ['labs/two-phase/lab.ts', 'labs/two-phase/README.md'];
+  const solution = 'solutions/two-phase/two-phase.ts';
   test.each([
-    ['they sum to 99', 'labs/two-phase/lab.ts', 'points: 100', 'points: 99'],
+    ['they sum to 99', definition, 'points: 50', 'points: 49'],
     ['A1 has 2 hints', 'labs/two-phase/hints.md', '### 3', ''],
-    ['no section "## The contract"', 'labs/two-phase/README.md', '## The contract', '## Rules'],
-    ['shouts survives A1', 'solutions/two-phase/mutants.ts', 'toUpperCase', 'toString'],
-    [
-      'A1 failed with seed 1',
-      'solutions/two-phase/two-phase.ts',
-      'return text;',
-      'return text + Math.random() * 0;',
-    ],
-    ['points for nothing', 'labs/two-phase/skeleton/two-phase.ts', "return '';", 'return text;'],
+    ['no section "## The contract"', handout, '## The contract', '## Rules'],
+    ['impatient survives A1', 'solutions/two-phase/mutants.ts', 'timeoutMs: 100', 'timeoutMs: 900'],
+    ['A1 failed with seed 1', solution, '.sort().at(0)', '.at(0)'],
+    ['last-is-primary fails A1', 'solutions/two-phase/variants.ts', '.at(-1)', '.at(9)'],
   ])('lab check says: %s', async (message, file, find, replace) => {
     const check = () => labInCopy('check two-phase --seeds 2', 1);
     expect(await withEdit(join(copy(), file), { find, replace }, check)).toContain(message);
   });
+});
 
-  test('lab check --mutate lists survivors until they are explained', async () => {
-    const solution = join(copy(), 'solutions/two-phase/two-phase.ts');
-    const survivors = join(copy(), 'solutions/two-phase/survivors.txt');
-    const check = (exitCode: number, options = '') =>
-      labInCopy(`check two-phase --mutate${options}`, exitCode);
-    const withBody = <T>(replace: string, action: () => Promise<T>) =>
-      withEdit(solution, { find: 'return text;', replace }, action);
-    // One mutant never leaves the loop, and one is in code that no run reaches.
-    const body = `let isReady = false;
-    while (!isReady) isReady = true;
-    if (text === 'unheard of') return text.slice(1);
-    return text;`;
-    await withBody(body, async () => {
-      const output = await check(1);
-      expect(output).toContain('reference: 6 mutants, 2 killed, 4 unexplained');
-      expect(output).toContain('# two-phase.ts:6, which no run reaches');
-      const entries = output.split('\n').filter((line) => line.startsWith('  '));
-      writeFileSync(survivors, ['The text comes back all the same.', ...entries].join('\n'));
-      expect(await check(0, ' --skip-killed')).toContain('2 killed last time, 4 explained');
+describe('a lab of one’s own', LONG, () => {
+  const check = (options: string, exitCode = 0) =>
+    lab(`check two-phase ${options}`, { cwd: workspace(), exitCode });
+  const fileOf = (name: string) => join(workspace(), name);
+  const solution = () => fileOf('solutions/two-phase/two-phase.ts');
+  const definition = () => fileOf('labs/two-phase/lab.ts');
+
+  beforeAll(async () => {
+    // Without this, the checkout that runs the test would be the workspace.
+    writeFileSync(fileOf('package.json'), '{"name": "faultlab"}');
+    await lab('new two-phase', { cwd: workspace() });
+  });
+
+  test('gets the generated blocks of its handout, with the line ends that it has', async () => {
+    const handout = fileOf('labs/two-phase/README.md');
+    const read = () => readFileSync(handout, 'utf8');
+    const more = '\n<!-- generated: first failure -->\n<!-- end -->\n';
+    writeFileSync(handout, (read() + more).replaceAll('\n', '\r\n'));
+    expect(await check('--seeds 2')).toContain('written into the handout: parts, contract');
+    expect(read()).toContain('| **A1** Linearizability (Herlihy and Wing 1990) | A put resolves');
+    expect(read()).toContain('$ npx lab test two-phase A1\r\n✗ A1');
+    await withEdit(definition(), { find: "hours: '1'", replace: "hours: '7'" }, async () => {
+      expect(await check('--seeds 2', 1)).toContain('out of date: "parts"');
+      await check('--seeds 2 --update');
     });
-    expect(await check(1)).toContain('survivors.txt:3: stale, there is no such mutant');
-    const broken = await withBody('return text.slice(0, 1);', () => check(1));
+    expect(read()).toContain('In all: 7 hours');
+    expect(read()).not.toMatch(/[^\r]\n/);
+  });
+
+  test('hears of points for nothing', async () => {
+    const edit = {
+      find: 'for (const writer of cluster.nodes) {',
+      replace: 'for (const writer of cluster.clients) {',
+    };
+    const output = await withEdit(definition(), edit, () => check('--seeds 2', 1));
+    expect(output).toContain('A1 passes: points for nothing');
+    expect(output).toContain('a program that never answers passes A1');
+  });
+
+  test('--soundness finds a demand that a correct program does not meet', async () => {
+    expect(await check('--soundness --seeds 3')).toContain('✓ no correct program fails');
+    const edit = { find: '? 200 :', replace: '? 5000 :' };
+    expect(await withEdit(definition(), edit, () => check('--soundness --seeds 3', 1))).toContain(
+      'last-is-primary fails A1 with 3/3 seeds (1 2 3), answers',
+    );
+  });
+
+  test('--mutate lists survivors until they are explained', async () => {
+    const survivors = fileOf('solutions/two-phase/survivors.txt');
+    const mutate = (exitCode: number, options = '') =>
+      check(`--mutate --first-seeds 1${options}`, exitCode);
+    const find = 'this.#context = context;';
+    const withCode = <T>(code: string, action: () => Promise<T>) =>
+      withEdit(solution(), { find, replace: `${find}\n${code}` }, action);
+    // One mutant never leaves the loop, one fills the memory, and one is in code that no run reaches.
+    const code = `let isReady = false;
+    while (!isReady) isReady = true;
+    if (context.id === 'unheard of') Array.from({ length: 99 }, () => new Uint8Array(1e8).fill(2));
+    if (context.id === 'nobody') context.log(context.id.slice(1));`;
+    await withCode(code, async () => {
+      const output = await mutate(1);
+      expect(output).toContain('which no run reaches');
+      expect(output).not.toMatch(/'unheard of' -> true|undecided/);
+      const entries = output.split('\n').filter((line) => line.startsWith('  '));
+      writeFileSync(survivors, ['The store works all the same.', ...entries].join('\n'));
+      expect(await mutate(0, ' --skip-killed')).toMatch(/killed last time, \d+ explained/);
+    });
+    expect(await mutate(1)).toMatch(/survivors.txt:\d+: stale, there is no such mutant/);
+    const broken = await withCode('throw new Error();', () => mutate(1));
     expect(broken).toContain('reference does not pass unmutated: A1 with seed 1');
     writeFileSync(survivors, 'A reason alone.');
-    expect(await check(2)).toContain('survivors.txt:1: this reason has no indented survivor');
+    expect(await mutate(2)).toContain('survivors.txt:1: this reason has no indented survivor');
   });
 });

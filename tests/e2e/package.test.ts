@@ -72,6 +72,7 @@ describe('the package', LONG, () => {
     const definition = () => join(cwd(), 'labs', 'two-phase', 'lab.ts');
     const lab = (args: string, exitCode = 0) =>
       runIn(cwd(), 'npx', ['lab', ...args.split(' ')], exitCode);
+    const clients = () => join(cwd(), 'labs', 'two-phase', 'checks', 'clients.ts');
     const misspelling = { find: 'rule:', replace: 'ruel:' };
     let installed = '';
 
@@ -111,11 +112,11 @@ describe('the package', LONG, () => {
 
     test('takes a lab of one’s own in every command', async () => {
       await lab('new two-phase');
-      expect(await lab('check two-phase')).toContain('Ready for students.');
+      expect(await lab('check two-phase --seeds 20')).toContain('Ready for students.');
       await lab('start two-phase');
       await lab('test two-phase', 1);
       await lab('hint');
-      await lab('replay two-phase A1 --mutant shouts', 1);
+      await lab('replay two-phase A1 --mutant does-not-wait', 1);
       await lab('view two-phase A1 --no-open', 1);
       for (const isolation of ['home', 'course'])
         await lab(`grade solutions/two-phase --lab two-phase --isolation ${isolation}`);
@@ -124,9 +125,8 @@ describe('the package', LONG, () => {
     });
 
     test('names a missing or misspelt field of that lab', async () => {
-      expect(await withEdit(definition(), misspelling, () => lab('test two-phase', 3))).toContain(
-        'gives no "rule"',
-      );
+      const replay = () => lab('replay two-phase A1 --mutant impatient', 3);
+      expect(await withEdit(clients(), misspelling, replay)).toContain('gives no "rule"');
       const unknown = { find: 'hours:', replace: "neds: ['raft'], hours:" };
       expect(await withEdit(definition(), unknown, () => lab('test two-phase', 2))).toMatch(
         /labs\/two-phase\/lab\.ts:\d+: .*"neds"/,
@@ -145,8 +145,8 @@ describe('the package', LONG, () => {
       // The compiler of this checkout: installing one takes longer than all else here.
       symlinkSync(join(ROOT, 'node_modules', 'typescript'), join(modules(), 'typescript'));
       const check = (exitCode: number) => lab('check two-phase --seeds 2', exitCode);
-      expect(await withEdit(definition(), misspelling, () => check(1))).toMatch(
-        /lab\.ts:\d+:\d+: .*\n?.*'ruel'/,
+      expect(await withEdit(clients(), misspelling, () => check(1))).toMatch(
+        /clients\.ts:\d+:\d+: .*\n?.*'ruel'/,
       );
       expect(await check(0)).toContain('✓ the types are right');
       const compiler = join(modules(), 'typescript', 'bin', 'tsc');

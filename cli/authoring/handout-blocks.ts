@@ -1,5 +1,5 @@
 /** The blocks that the handout of a lab may have. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { contractText } from '../../grader/authoring/contract-text.ts';
 import {
@@ -11,7 +11,8 @@ import {
 } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { isGraderFixture, ROOT } from '../../grader/os/paths.ts';
+import { readText } from '../../grader/os/files.ts';
+import { isGraderFixture, solutionFolder } from '../../grader/os/paths.ts';
 import { formatHours } from '../../grader/results/text.ts';
 import { namesOf } from '../../grader/sim/names.ts';
 import { isSource } from '../../grader/submission/collect.ts';
@@ -36,13 +37,13 @@ export function handoutBlocks(lab: Lab, mutants: readonly Mutant[]): Blocks {
   };
 }
 
-const sourceLines = (file: string) => readFileSync(file, 'utf8').trimEnd().split('\n').length;
+const sourceLines = (file: string) => readText(file).trimEnd().split('\n').length;
 
 /**
  * Counts the lines that a student would write: not given files, and not those that test the grader.
  */
 function solutionLines({ slug, given }: Lab): number {
-  const folder = join(ROOT, 'solutions', slug);
+  const folder = solutionFolder(slug);
   const own = readdirSync(folder).filter(
     (name) => isSource(name) && !given.includes(name) && !isGraderFixture(name),
   );
@@ -78,29 +79,32 @@ function scenarioTable({ scenarios }: Part): string {
   return table(['Scenario', 'Claim', ...(hasNodes ? ['Nodes'] : []), 'Points'], rows);
 }
 
-/** Symptom, cause and pointer; the symptom is the rule in the approved message of that mutant. */
-function mistakesTable(lab: Lab, mutants: readonly Mutant[]): string {
-  const scenarios = new Map(lab.parts.flatMap((p) => p.scenarios).map((s) => [s.id, s]));
-  const common = mutants.filter((mutant) => mutant.common);
-  // The messages of a run on real servers contain times; the claim does not.
-  const symptoms = !isOnServers(lab) ? brokenRules(lab.slug) : undefined;
-  const rows = common.map(({ name, bug, killedBy }) => {
-    const { title, lookAt = '' } = scenarios.get(killedBy) as Scenario;
-    return [`**${killedBy}** ${symptoms ? symptoms(name) : title}`, bug, lookAt];
-  });
-  return table([symptoms ? 'You see' : 'Fails', 'Possible cause', 'Ask yourself'], rows);
+/** Symptom, cause and pointer. The symptom is the rule that the mutant breaks. */
+async function mistakesTable(lab: Lab, mutants: readonly Mutant[]): Promise<string> {
+  const recorded = recordedMessages(lab.slug);
+  const rows: string[][] = [];
+  for (const mutant of mutants.filter(({ common }) => common)) {
+    const { name, bug, killedBy } = mutant;
+    const scenario = scenariosOf(lab).find(({ id }) => id === killedBy);
+    if (scenario === undefined) throw new Error(`${name}: there is no scenario ${killedBy}`);
+    // The messages of a run on real servers contain times; the claim does not.
+    const symptom = isOnServers(lab)
+      ? scenario.title
+      : brokenRuleIn(recorded.get(name) ?? (await failureBlock(lab, mutant)));
+    rows.push([`**${killedBy}** ${symptom}`, bug, scenario.lookAt]);
+  }
+  return table([isOnServers(lab) ? 'Fails' : 'You see', 'Possible cause', 'Ask yourself'], rows);
 }
 
-/** The rule that each mutant breaks, without its source, as `messages.txt` has it. */
-function brokenRules(slug: string): (mutant: string) => string {
-  const file = join(ROOT, 'solutions', slug, 'messages.txt');
-  const messages = readFileSync(file, 'utf8').matchAll(
-    /^(\S+)\n✗ [\s\S]*?\n {2}Broken rule {2}(.+(?:\n {10,}\S.*)*)/gm,
-  );
-  const rules = new Map([...messages].map(([, mutant, rule]) => [mutant, rule]));
-  return (mutant) => {
-    const rule = rules.get(mutant);
-    if (rule === undefined) throw new Error(`${file} holds no broken rule of ${mutant}`);
-    return rule.replaceAll(/\s+/g, ' ').split(': ')[0] as string;
-  };
+/** The message of each mutant in `messages.txt`. A lab of the course has that file, which saves the runs. */
+function recordedMessages(slug: string): ReadonlyMap<string, string> {
+  const file = join(solutionFolder(slug), 'messages.txt');
+  const messages = existsSync(file) ? readText(file).split(/^(?=\S+\n✗ )/m) : [];
+  return new Map(messages.map((text) => [text.slice(0, text.indexOf('\n')), text]));
+}
+
+/** The rule without its evidence. */
+function brokenRuleIn(message: string): string {
+  const [, rule = ''] = /^ {2}Broken rule {2}(.+(?:\n {10,}\S.*)*)/m.exec(message) ?? [];
+  return rule.replaceAll(/\s+/g, ' ').replace(/: .*/, '');
 }

@@ -1,24 +1,19 @@
 /** Sample outputs for pages. Each comes from a real run, so it shows what a reader will see. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
-import { describeStubs } from '../../cli/grading/stubs.ts';
-import { referencesOf } from '../../cli/workspace/select.ts';
-import { readHistory } from '../../grader/checkers/formats/read.ts';
-import { readTransactions } from '../../grader/checkers/formats/transactions.ts';
-import { checkListAppend } from '../../grader/checkers/transactions/check.ts';
-import { describeTransactionResult } from '../../grader/checkers/transactions/describe.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { asSimulated, findScenario, type Lab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { labFolder, ROOT } from '../../grader/os/paths.ts';
+import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { chartLines } from '../../grader/report/chart.ts';
 import { failureLines, type Style } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
+import { describeStubs } from '../grading/stubs.ts';
+import { referencesOf } from '../workspace/select.ts';
 import { codeBlock, consoleBlock } from './markdown.ts';
 
 const STYLE: Style = { colours: createColors(false), command: 'npx lab' };
@@ -42,7 +37,7 @@ function gradeSample(
 export async function firstFailureBlock(lab: Lab): Promise<string> {
   const only = lab.parts[0]?.scenarios[0]?.id ?? '';
   const submission = join(labFolder(lab.slug), 'skeleton');
-  const failure = failureOf(await gradeSample(lab, { submission, only }));
+  const failure = failureOf('the skeleton', await gradeSample(lab, { submission, only }));
   const run = {
     submission,
     uses: referencesFor(lab),
@@ -57,15 +52,16 @@ export async function firstFailureBlock(lab: Lab): Promise<string> {
   );
 }
 
-const failureOf = (report: Report) => {
+const failureOf = (program: string, report: Report) => {
   const result = report.parts.flatMap((part) => part.scenarios)[0];
-  if (result?.verdict !== 'failed') throw new Error(`${result?.id} did not fail`);
+  if (result?.verdict !== 'failed')
+    throw new Error(`a block is to show how ${program} fails, but it does not`);
   return result;
 };
 
 /** The chart of the reference with one seed, as `lab test` draws it for a single scenario. */
 export async function chartBlock(lab: Lab, only: string): Promise<string> {
-  const session = await openSession(asSimulated(lab), join(ROOT, 'solutions', lab.slug));
+  const session = await openSession(asSimulated(lab), solutionFolder(lab.slug));
   const scenario = findScenario(session.lab, only) as Scenario;
   const { chart } = (await session.run(scenario, 1)).result;
   session.close();
@@ -75,19 +71,13 @@ export async function chartBlock(lab: Lab, only: string): Promise<string> {
 
 /** The message for a mutant, as a student with that bug sees it. */
 export async function failureBlock(lab: Lab, mutant: Mutant | undefined): Promise<string> {
-  if (mutant === undefined) throw new Error(`${lab.slug} has no mutant to show`);
-  const submission = join(ROOT, 'solutions', lab.slug);
+  if (mutant === undefined)
+    throw new Error(`${lab.slug} has no mutant to show: give one of them shown: true`);
+  const submission = solutionFolder(lab.slug);
   const report = await gradeSample(lab, { submission, only: mutant.killedBy, edits: mutant.edit });
   const legend = await legendOf(lab);
-  return codeBlock('text', failureLines(lab.slug, failureOf(report), STYLE, { legend }));
-}
-
-/** An example of `lab check-history`. */
-export function historyBlock(): string {
-  const text = readFileSync(join(ROOT, 'grader', 'checkers', 'testdata', 'write-skew.edn'), 'utf8');
-  const result = checkListAppend(readTransactions(readHistory(text)), { level: 'serializable' });
-  const command =
-    'npx lab check-history grader/checkers/testdata/write-skew.edn --model list-append --consistency serializable';
-  const [first, ...rest] = describeTransactionResult(result);
-  return consoleBlock(command, [`✗ ${first}`, ...rest]);
+  return codeBlock(
+    'text',
+    failureLines(lab.slug, failureOf(mutant.name, report), STYLE, { legend }),
+  );
 }

@@ -4,14 +4,14 @@
  * that anybody gets for nothing.
  */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
-import type { SimulatedLab } from '../../grader/lab/lab.ts';
-import type { AnyContext, Mutant, NoOpProgram, NoOpPrograms } from '../../grader/lab/mutant.ts';
-import type { Scenario } from '../../grader/lab/scenario.ts';
-import type { CallOptions, Disk, NodeId, RpcError } from '../../grader/node.ts';
-import { ROOT } from '../../grader/os/paths.ts';
+import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
+import type { SimulatedLab } from '../lab/lab.ts';
+import type { AnyContext, Mutant, NoOpProgram, NoOpPrograms } from '../lab/mutant.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import type { CallOptions, Disk, NodeId, RpcError } from '../node.ts';
+import { readText } from '../os/files.ts';
+import { solutionFolder } from '../os/paths.ts';
 
 /** What the solution may need in a scenario. */
 export type Resource = 'disk' | 'network';
@@ -58,7 +58,7 @@ async function noOpRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle)
   const repairThat = (answer: string) =>
     bundle(
       shipped.map((file) => {
-        const text = readFileSync(join(ROOT, 'solutions', slug, file), 'utf8');
+        const text = readText(join(solutionFolder(slug), file));
         const [find = '', name = ''] = /^export class (\w+)/m.exec(text) ?? [];
         const noOpClass = `class { constructor() { return new Proxy({}, { get: () => ${answer} }); } }`;
         return { file, find, replace: `export const ${name}: any = ${noOpClass};\nclass Solved` };

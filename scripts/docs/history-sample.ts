@@ -1,0 +1,18 @@
+/** The sample output of `lab check-history`, from a real run. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { consoleBlock } from '../../cli/authoring/markdown.ts';
+import { readHistory } from '../../grader/checkers/formats/read.ts';
+import { readTransactions } from '../../grader/checkers/formats/transactions.ts';
+import { checkListAppend } from '../../grader/checkers/transactions/check.ts';
+import { describeTransactionResult } from '../../grader/checkers/transactions/describe.ts';
+import { ROOT } from '../../grader/os/root.ts';
+
+export function historyBlock(): string {
+  const text = readFileSync(join(ROOT, 'grader', 'checkers', 'testdata', 'write-skew.edn'), 'utf8');
+  const result = checkListAppend(readTransactions(readHistory(text)), { level: 'serializable' });
+  const command =
+    'npx lab check-history grader/checkers/testdata/write-skew.edn --model list-append --consistency serializable';
+  const [first, ...rest] = describeTransactionResult(result);
+  return consoleBlock(command, [`✗ ${first}`, ...rest]);
+}
