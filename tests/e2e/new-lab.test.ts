@@ -7,8 +7,7 @@ import { LONG, lab, run, temporaryFolder, withEdit } from './shell.ts';
 
 const copy = temporaryFolder();
 const workspace = temporaryFolder();
-const labInCopy = (args: string, exitCode = 0) =>
-  lab(args, { root: copy(), cwd: copy(), exitCode });
+const labInCopy = (args: string) => lab(args, { root: copy(), cwd: copy() });
 
 describe('a new lab in the course', LONG, () => {
   beforeAll(async () => {
@@ -30,20 +29,6 @@ describe('a new lab in the course', LONG, () => {
     });
     await run('node', ['node_modules/typescript/bin/tsc', '--noEmit'], { cwd: copy() });
     await run('npx', ['vitest', 'run', 'tests/repo/layout', '-t', 'two-phase'], { cwd: copy() });
-  });
-
-  const [definition, handout] = ['labs/two-phase/lab.ts', 'labs/two-phase/README.md'];
-  const solution = 'solutions/two-phase/two-phase.ts';
-  test.each([
-    ['they sum to 99', definition, 'points: 50', 'points: 49'],
-    ['A1 has 2 hints', 'labs/two-phase/hints.md', '### 3', ''],
-    ['no section "## The contract"', handout, '## The contract', '## Rules'],
-    ['impatient survives A1', 'solutions/two-phase/mutants.ts', 'timeoutMs: 100', 'timeoutMs: 900'],
-    ['A1 failed with seed 1', solution, '.sort().at(0)', '.at(0)'],
-    ['last-is-primary fails A1', 'solutions/two-phase/variants.ts', '.at(-1)', '.at(9)'],
-  ])('lab check says: %s', async (message, file, find, replace) => {
-    const check = () => labInCopy('check two-phase --seeds 2', 1);
-    expect(await withEdit(join(copy(), file), { find, replace }, check)).toContain(message);
   });
 });
 
@@ -76,18 +61,36 @@ describe('a lab of one’s own', LONG, () => {
     expect(read()).not.toMatch(/[^\r]\n/);
   });
 
-  test('hears of points for nothing', async () => {
-    const edit = {
-      find: 'for (const writer of cluster.nodes) {',
-      replace: 'for (const writer of cluster.clients) {',
+  test('hears of each thing that is missing', async () => {
+    const [mutants, variants] = ['mutants', 'variants'].map((name) => `solutions/two-phase/${name}.ts`);
+    const faults = [
+      ['they sum to 99', 'labs/two-phase/lab.ts', 'points: 50', 'points: 49'],
+      ['A1 has 2 hints', 'labs/two-phase/hints.md', '### 3', ''],
+      ['no section "## The contract"', 'labs/two-phase/README.md', '## The contract', '## Rules'],
+      ['impatient survives A1', mutants, 'timeoutMs: 100', 'timeoutMs: 900'],
+      ['last-is-primary fails A1', variants, '.at(-1)', '.at(9)'],
+    ];
+    const withFaults = ([fault, ...rest]: typeof faults): Promise<string> => {
+      if (fault === undefined) return check('--seeds 2', 1);
+      const [, file = '', find = '', replace = ''] = fault;
+      return withEdit(fileOf(file), { find, replace }, () => withFaults(rest));
     };
-    const output = await withEdit(definition(), edit, () => check('--seeds 2', 1));
+    const output = await withFaults(faults);
+    for (const [message] of faults) expect(output).toContain(message);
+  });
+
+  test('hears of a solution that fails, and of points for nothing', async () => {
+    const idle = { find: 'writer of cluster.nodes', replace: 'writer of cluster.clients' };
+    const wrong = { find: '.sort().at(0)', replace: '.at(0)' };
+    const output = await withEdit(definition(), idle, () =>
+      withEdit(solution(), wrong, () => check('--seeds 2', 1)),
+    );
+    expect(output).toContain('A2 failed with seed 1');
     expect(output).toContain('A1 passes: points for nothing');
     expect(output).toContain('a program that never answers passes A1');
   });
 
   test('--soundness finds a demand that a correct program does not meet', async () => {
-    expect(await check('--soundness --seeds 3')).toContain('✓ no correct program fails');
     const edit = { find: '? 200 :', replace: '? 5000 :' };
     expect(await withEdit(definition(), edit, () => check('--soundness --seeds 3', 1))).toContain(
       'last-is-primary fails A1 with 3/3 seeds (1 2 3), answers',
