@@ -4,6 +4,7 @@
  */
 export * from './benchmarks.ts';
 export * from './calls.ts';
+export * from './calls-picture.ts';
 export * from './cases.ts';
 export * from './clients.ts';
 export * from './episodes.ts';
@@ -18,6 +19,7 @@ export * from './log-picture.ts';
 export * from './nodes.ts';
 export * from './outages.ts';
 export * from './plans.ts';
+export * from './raft-goals.ts';
 export * from './raft-picture.ts';
 export * from './redis.ts';
 export * from './short-histories.ts';

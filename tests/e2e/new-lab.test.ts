@@ -62,7 +62,9 @@ describe('a lab of one’s own', LONG, () => {
   });
 
   test('hears of each thing that is missing', async () => {
-    const [mutants, variants] = ['mutants', 'variants'].map((name) => `solutions/two-phase/${name}.ts`);
+    const [mutants, variants] = ['mutants', 'variants'].map(
+      (name) => `solutions/two-phase/${name}.ts`,
+    );
     const faults = [
       ['they sum to 99', 'labs/two-phase/lab.ts', 'points: 50', 'points: 49'],
       ['A1 has 2 hints', 'labs/two-phase/hints.md', '### 3', ''],
