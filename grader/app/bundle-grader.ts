@@ -57,14 +57,11 @@ export async function bundleGrader(
   );
 }
 
-/**
- * The public API also reaches the code for real servers, which a simulated lab never calls. Such
- * imports are left out, and disappear with the code that is not used.
- */
+/** The public API may import modules of Node for code that no lab calls. They go with that code. */
 const withoutNode: Plugin = {
   name: 'without-node',
   setup(plugin) {
-    plugin.onResolve({ filter: /^node:|^\.\/systems\/.*\/system\.ts$/ }, ({ path }) => {
+    plugin.onResolve({ filter: /^node:/ }, ({ path }) => {
       return { path, external: true, sideEffects: false };
     });
   },

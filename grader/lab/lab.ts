@@ -6,7 +6,7 @@ import type { AnyContract, Contract, Formatter } from '../cluster/contract.ts';
 import type { Cluster, Invariant } from '../cluster/interface.ts';
 import type { NodeRules } from '../cluster/node-rules.ts';
 import type { LegendEntry } from '../results/legend.ts';
-import { isSystemName, type SystemName } from '../servers/systems.ts';
+import type { SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Diagnoser } from '../trace/diagnosis.ts';
 import type { StatePicture } from '../trace/state-picture.ts';
@@ -169,7 +169,8 @@ export interface SpecificationLab extends Lab {
 
 /** Whether the nodes of a lab run in the simulation. */
 export const isSimulated = (lab: Lab): lab is SimulatedLab => lab.on === undefined;
-export const isOnServers = (lab: Lab): lab is ServerLab => isSystemName(lab.on);
+export const isOnServers = (lab: Lab): lab is ServerLab =>
+  lab.on !== undefined && lab.on !== 'specification';
 export const isSpecification = (lab: Lab): lab is SpecificationLab => lab.on === 'specification';
 
 /** Narrows a lab for replay, shrinking or debugging. @throws {Error} if it is not simulated */

@@ -5,6 +5,7 @@ import { unzipSync } from 'fflate';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { accessibilityProblemsIn } from '../../grader/testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
 import { filesBelow, hostFiles, type StaticHost } from '../../grader/testing/static-host.ts';
 import { LONG, lab, temporaryFolder } from './shell.ts';
@@ -123,6 +124,7 @@ describe('lab site', LONG, () => {
       await page.waitForSelector('[data-scenario="A1"] .broken-rule');
       await button('Hint').click();
       await sees('Hint 1 of 3');
+      expect(await accessibilityProblemsIn(page)).toEqual([]);
       expect(host.served.filter((path) => /^site\/[^/]+$/.test(path))).toEqual([]);
     });
 
@@ -150,6 +152,20 @@ describe('lab site', LONG, () => {
       await page.goBack();
     });
 
+    test('a lost reply is played by hand, and kept as a scenario that catches the bug', async () => {
+      await page.getByRole('link', { name: 'Steer', exact: true }).click();
+      for (const name of ['Begin pay', 'deliver s1 → b1 charge', 'drop b1 → s1 charge reply'])
+        await button(name).click();
+      await sees('3. drop b1 → s1 charge reply');
+      await page.getByLabel('Keep as a scenario').pressSequentially('a lost reply\n');
+      await sees('Saved as M1 in my.scenarios.ts');
+      await openLab('payments');
+      await button('my.scenarios.ts').waitFor();
+      await button('Test').click();
+      await page.locator('[data-scenario="M1"]').getByText('a lost reply').click();
+      await page.waitForSelector('[data-scenario="M1"] .broken-rule');
+    });
+
     test('the first lab is solved, and is there in another tab', async () => {
       await save('payments.ts', payments);
       await sees('All scenarios pass.');
@@ -164,7 +180,9 @@ describe('lab site', LONG, () => {
 
     test('part A of kv-server is solved', async () => {
       await page.getByRole('link', { name: 'A key-value server and a lock', exact: true }).click();
-      for (const name of ['server.ts', 'client.ts', 'storage.ts'])
+      await save('server.ts', solutionOf('kv-server', 'server.ts'));
+      await sees(/client\.ts:\d+: Client\.\w+ is still the skeleton's/);
+      for (const name of ['client.ts', 'storage.ts'])
         await save(name, solutionOf('kv-server', name));
       await page.locator('.part h3', { hasText: /A server\s*15\/15$/ }).waitFor();
     });
@@ -177,7 +195,7 @@ describe('lab site', LONG, () => {
       await question.getByRole('status').filter({ hasText: /\w/ }).waitFor();
     });
 
-    test('the download gets the same points from lab test, and its answer counts', async () => {
+    test('the download gets the same points from lab test, and has the answer', async () => {
       const [download] = await Promise.all([
         page.waitForEvent('download'),
         button('Download').click(),
@@ -186,7 +204,7 @@ describe('lab site', LONG, () => {
       write(join(cwd, 'package.json'), '{"name": "faultlab"}');
       for (const [name, contents] of Object.entries(unzipSync(readFileSync(await download.path()))))
         write(join(cwd, name), contents);
-      expect(await lab('test payments', { cwd })).toContain('100/100');
+      expect(await lab('test payments --verbose', { cwd })).toMatch(/a lost reply.*100\/100/s);
       await lab('test kv-server A', { cwd });
       expect(existsSync(join(cwd, 'work', 'kv-server', 'explain.json'))).toBe(true);
     });

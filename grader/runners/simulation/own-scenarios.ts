@@ -8,20 +8,16 @@ import { pathToFileURL } from 'node:url';
 import type { Cluster } from '../../cluster/interface.ts';
 import { RunEnded } from '../../cluster/run-hooks.ts';
 import { locateError } from '../../lab/compile-module.ts';
-import { asSimulated, findScenario, type Lab, type SimulatedLab } from '../../lab/lab.ts';
+import { asSimulated, type Lab, type SimulatedLab } from '../../lab/lab.ts';
 import {
   OWN_SCENARIOS_FILE,
   type OwnScenario,
   type SteeredScenario,
 } from '../../lab/own-scenario.ts';
-import type { Scenario } from '../../lab/scenario.ts';
 import { NodeProcessError } from '../../realm/node-process-error.ts';
 import { EventStorm } from '../../sim/simulation.ts';
-import { savedScenario } from '../../steering/saved.ts';
+import { withOwnPart } from './own-part.ts';
 import { isTimeout } from './timeout.ts';
-
-/** The letters for the added part. The first that the lab does not use is taken. */
-const PART_IDS = [...'MNOPQSTUVWXYZ'];
 
 /** `file` is the compiled module. Its source map is beside it. */
 export async function withOwnScenarios<L extends Lab>(
@@ -32,36 +28,12 @@ export async function withOwnScenarios<L extends Lab>(
   const lab = asSimulated(anyLab);
   const own: readonly (OwnScenario | SteeredScenario)[] = (await import(pathToFileURL(file).href))
     .default;
-  const partId = PART_IDS.find((id) => lab.parts.every((part) => part.id !== id)) ?? '';
-  // A lab chooses its invariants by scenario, so each own one has a scenario of the lab as a model.
-  const models = new Map<string, Scenario>();
-  const scenarios = own.map((each, i): Scenario => {
-    const id = `${partId}${i + 1}`;
-    if ('steps' in each) {
-      const base = findScenario(lab, each.basedOn);
-      if (base !== undefined) models.set(id, base);
-      return savedScenario(lab, id, each);
-    }
-    const { part, nodes, seeds = 5, run, ...rest } = each;
-    const model = (lab.parts.find(({ id }) => id === part) ?? lab.parts[0])?.scenarios[0];
-    if (model !== undefined)
-      models.set(id, { ...model, nodes: nodes ?? model.nodes, bypassesWorkload: true });
-    return {
-      ...rest,
-      id,
-      points: 0,
-      bypassesWorkload: true,
-      nodes: nodes ?? model?.nodes ?? 1,
-      seeds: { test: seeds, grade: seeds },
-      lookAt: `is the code wrong, or the scenario? (${OWN_SCENARIOS_FILE})`,
-      run: (cluster) => runOwn(cluster, run, file),
-    };
-  });
-  return {
-    ...lab,
-    parts: [...lab.parts, { id: partId, title: 'Your scenarios', scenarios }],
-    invariants: (scenario) => lab.invariants(models.get(scenario.id) ?? scenario),
-  };
+  const guarded = own.map((each) =>
+    'steps' in each
+      ? each
+      : { ...each, run: (cluster: Cluster) => runOwn(cluster, each.run, file) },
+  );
+  return withOwnPart(lab, guarded);
 }
 
 /** An exception in a lab's scenario is the grader's fault. In a student's, it is an assertion. */

@@ -3,7 +3,7 @@
  * worker, with the session of its connection. Its argument and its result are cloned.
  */
 import { replayIn } from '../../../grading/replay-run.ts';
-import { findScenario, type SimulatedLab } from '../../../lab/lab.ts';
+import { findScenario, type SimulatedLab, scenariosOf } from '../../../lab/lab.ts';
 import type { SteeringScript } from '../../../lab/steering-script.ts';
 import { makeSheet } from '../../../questions/sheet.ts';
 import { describeShrinking } from '../../../report/terminal.ts';
@@ -11,6 +11,7 @@ import type { ShrinkResult } from '../../../results/report.ts';
 import type { SimulationSession } from '../../../runners/simulation/session.ts';
 import { isShorter, shrink } from '../../../runners/simulation/shrink.ts';
 import { type StartRequest, startSteering } from '../../../steering/start.ts';
+import { probesIn } from '../../../submission/probes.ts';
 import { runPageData } from '../../../viewer/run/convert.ts';
 import type { RunPageData } from '../../../viewer/run/data.ts';
 import { playForPage } from '../../steering.ts';
@@ -42,10 +43,20 @@ export const CALLS = {
       title,
       lab: lab.title,
       scenario: id,
-      command: `lab replay ${lab.slug} ${id} --seed ${run.seed}${shrunk ? ' --shrunk' : ''}`,
+      command: '',
       ...(shrunk && { shrunk: describeShrinking(shrunk) }),
     });
   },
+
+  /** The ids of the probes that a run reaches; see `submission/probes.ts`. */
+  async probes(session: SimulationSession, { scenario, seed }: Run): Promise<number[]> {
+    const { trace } = await session.run(scenarioOf(session.lab, scenario), seed, {
+      keepTrace: true,
+    });
+    return probesIn(trace) ?? [];
+  },
+
+  scenarioIds: ({ lab }: SimulationSession, _: undefined) => scenariosOf(lab).map(({ id }) => id),
 
   startSteering: (session: SimulationSession, request: StartRequest) =>
     startSteering(session, request),

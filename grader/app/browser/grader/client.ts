@@ -7,7 +7,7 @@ import type { Runner } from '../../../runners/runner.ts';
 import type { WorkerAnswer } from '../../../runners/simulation/jobs.ts';
 import { type Death, type WorkerHost, WorkerPool } from '../../../runners/simulation/pool.ts';
 import { ENDLESS_LOOP } from '../../../runners/simulation/runaways.ts';
-import { loadLab } from './labs.ts';
+import { labOf } from './labs.ts';
 import type { ArgumentOf, CallName, ResultOf, Submission } from './protocol.ts';
 import { WorkerConnection, WorkerHung } from './worker-connection.ts';
 
@@ -21,7 +21,7 @@ export interface BrowserGradeOptions extends RunnerGradeOptions {
 
 /** Grades as `lab test` does. Rejects when `signal` aborts, which stops all runs at once. */
 export async function grade(submission: Submission, options: BrowserGradeOptions): Promise<Report> {
-  const lab = await loadLab(submission.lab);
+  const lab = await labOf(submission);
   const runner = openRunner(submission);
   const readFile = (name: string) => options.files?.[name];
   return gradeLoaded(lab, { runner, hash: submission.loaded.hash, readFile }, options);
@@ -29,7 +29,7 @@ export async function grade(submission: Submission, options: BrowserGradeOptions
 
 /** The report on a submission that does not build. */
 export const reportProblems = async (lab: string, problems: readonly BuildProblem[]) =>
-  problemReport(await loadLab(lab), problems);
+  problemReport(await labOf({ lab }), problems);
 
 /** The caller must close it. */
 export const openRunner = (submission: Submission): Runner =>
@@ -39,6 +39,8 @@ export const openRunner = (submission: Submission): Runner =>
 export interface Connection {
   /** Runs a function of `calls.ts`. Calls are answered in order. */
   call<Name extends CallName>(name: Name, argument: ArgumentOf<Name>): Promise<ResultOf<Name>>;
+  /** It was closed, or its worker has died. Further calls reject. */
+  hasEnded(): boolean;
   /** Cancels the calls in progress, which reject with an `AbortError`. */
   close(): void;
 }
@@ -48,6 +50,7 @@ export function connect(submission: Submission): Connection {
   return {
     call: <Name extends CallName>(name: Name, argument: ArgumentOf<Name>) =>
       worker.request({ type: 'call', name, argument }) as Promise<ResultOf<Name>>,
+    hasEnded: () => worker.hasEnded,
     close: () => worker.close(),
   };
 }

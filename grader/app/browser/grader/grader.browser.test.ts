@@ -4,6 +4,7 @@ import type { Browser, JSHandle } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import { grade } from '../../../grading/grade.ts';
+import { explain } from '../../../grading/replay.ts';
 import { course } from '../../../lab/catalog.ts';
 import { findScenario, isSimulated, type SimulatedLab } from '../../../lab/lab.ts';
 import { hasVariations, type Scenario } from '../../../lab/scenario.ts';
@@ -119,6 +120,15 @@ describe.skipIf(why)(`the grader in Chromium${why}`, { tags: ['long'], timeout: 
     expect({ ...report, submission: expected.submission }).toEqual(expected);
   });
 
+  // Answers that were given in a browser count only if the questions have the same fingerprints.
+  test.each(['kv-server', 'raft'])('%s: the questions are the same', async (slug) => {
+    const sheet = await grader.evaluate(
+      ({ connect }, submission) => connect(submission).call('questions', undefined),
+      await submissionOf({ lab: labOf(slug) }),
+    );
+    expect(sheet).toEqual(await explain({ lab: slug, submission: solutionFolder(slug) }));
+  });
+
   test.each([
     ['a mistake, with its line and column', '[1].map((x: any) => x.y.z);'],
     ['a global that a node does not have', 'structuredClone(command);'],
@@ -170,6 +180,6 @@ describe.skipIf(why)(`the grader in Chromium${why}`, { tags: ['long'], timeout: 
       ({ connect }, submission) => connect(submission).call('replay', { scenario: 'B1', seed: 1 }),
       await submissionOf({ lab: labOf('raft') }),
     );
-    expect(data).toMatchObject({ verdict: 'passed', command: 'lab replay raft B1 --seed 1' });
+    expect(data).toMatchObject({ scenario: 'B1', verdict: 'passed' });
   });
 });

@@ -1,11 +1,25 @@
 /** Loads the definitions of labs, in a page or in a worker. */
 import { withCurrentNames } from '../../../lab/deprecated.ts';
 import type { SimulatedLab } from '../../../lab/lab.ts';
+import type { SteeredScenario } from '../../../lab/own-scenario.ts';
+import { withOwnPart } from '../../../runners/simulation/own-part.ts';
 import { labModuleOf } from '../../grader-files.ts';
 
-export async function loadLab(slug: string): Promise<SimulatedLab> {
+async function loadLab(slug: string): Promise<SimulatedLab> {
   const module = await import(new URL(`${labModuleOf(slug)}.js`, import.meta.url).href);
   return withCurrentNames(module.default);
+}
+
+/** The lab of a submission, with the student's own scenarios. */
+export async function labOf({
+  lab: slug,
+  steered = [],
+}: {
+  lab: string;
+  steered?: readonly SteeredScenario[];
+}): Promise<SimulatedLab> {
+  const lab = await loadLab(slug);
+  return steered.length === 0 ? lab : withOwnPart(lab, steered);
 }
 
 /** The labs that a lab builds on, and last the lab itself. */

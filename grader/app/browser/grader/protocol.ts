@@ -1,5 +1,6 @@
 /** The messages between a page and the grader in a Web Worker. */
 import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
+import type { SteeredScenario } from '../../../lab/own-scenario.ts';
 import type { WorkerAnswer, WorkerJob } from '../../../runners/simulation/jobs.ts';
 import type { CALLS } from './calls.ts';
 
@@ -8,6 +9,8 @@ export interface Submission {
   readonly lab: string;
   /** It must have been bundled with the target `browser`. */
   readonly loaded: LoadedBundle;
+  /** The student's own scenarios, which run as a last part. */
+  readonly steered?: readonly SteeredScenario[];
 }
 
 export type CallName = keyof typeof CALLS;

@@ -56,6 +56,10 @@ export class WorkerConnection {
     this.opened.catch((error) => this.#terminate(error));
   }
 
+  get hasEnded(): boolean {
+    return this.#endedBy !== undefined;
+  }
+
   /** Rejects if the request throws, or if the connection ends before it is done. */
   request(request: WorkerRequest): Promise<unknown> {
     return new Promise((resolve, reject) => {

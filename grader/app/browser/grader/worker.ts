@@ -7,7 +7,7 @@ import type { Engine } from '../../../runners/simulation/engine.ts';
 import { performJob, WorkerSession } from '../../../runners/simulation/jobs.ts';
 import { SimulationSession } from '../../../runners/simulation/session.ts';
 import { CALLS } from './calls.ts';
-import { loadLab } from './labs.ts';
+import { labOf } from './labs.ts';
 import type { Outcome, Submission, WorkerMessage, WorkerRequest } from './protocol.ts';
 
 /** The script that sets up a realm. `bundle-grader.ts` defines it. */
@@ -28,9 +28,10 @@ function onProgress(): void {
   post({ type: 'heartbeat' });
 }
 
-async function open({ lab: slug, loaded }: Submission): Promise<void> {
+async function open(submission: Submission): Promise<void> {
   session?.close();
-  const lab = await loadLab(slug);
+  const { loaded } = submission;
+  const lab = await labOf(submission);
   session = new WorkerSession(async ({ isPatient }) => {
     const eventMs = isPatient ? EVENT_MS.patient : EVENT_MS.usual;
     const engine: Engine = {

@@ -1,34 +1,11 @@
 /** The backend of a static site: the grader in Web Workers, and the browser's storage. */
 import { raiseBestPoints } from '../../../results/best-points.ts';
-import type { Report, ScenarioResult } from '../../../results/report.ts';
-import type { Backend, TestOptions } from '../../backend.ts';
-import type { Sources } from '../../site/data.ts';
-import { loadGrader } from '../grader/load.ts';
-import type { Submission } from '../grader/protocol.ts';
-import type { Programs } from './programs.ts';
+import type { Backend } from '../../backend.ts';
 import { createQuestions } from './questions.ts';
-import type { SiteStorage, StoredProgress } from './storage.ts';
+import type { SiteServices } from './services.ts';
+import type { StoredProgress } from './storage.ts';
 
-export function createBackend(storage: SiteStorage, programs: Programs): Backend {
-  /** The results of each build. A replay takes its shrunk plan from there, which took long to find. */
-  const resultsOf = new WeakMap<Submission, Map<string, ScenarioResult>>();
-
-  async function grade(sources: Sources, options: TestOptions): Promise<Report> {
-    const [built, grader] = await Promise.all([programs.build(sources), loadGrader()]);
-    if (built.kind === 'problems') return grader.reportProblems(sources.lab.slug, built.problems);
-    const results = resultsOf.get(built.value) ?? new Map<string, ScenarioResult>();
-    resultsOf.set(built.value, results);
-    return grader.grade(built.value, {
-      ...options,
-      seeds: { mode: 'test' },
-      files: sources.files,
-      onProgress(progress) {
-        if (progress.type === 'scenario') results.set(progress.result.id, progress.result);
-        options.onProgress(progress);
-      },
-    });
-  }
-
+export function createBackend({ storage, programs, runs }: SiteServices): Backend {
   return {
     command: undefined,
     progress: async () => storage.progress(),
@@ -47,12 +24,13 @@ export function createBackend(storage: SiteStorage, programs: Programs): Backend
     },
 
     async test(lab, options) {
-      const report = await grade(await programs.sourcesOf(lab), options);
+      const { scenarios } = progressIn(storage.progress(), lab).best;
+      const outcome = await runs.test(lab, options, scenarios);
       storage.changeProgress((progress) => {
         progress.last = lab;
-        raiseBestPoints(progressIn(progress, lab).best, report);
+        raiseBestPoints(progressIn(progress, lab).best, outcome.report);
       });
-      return { report };
+      return outcome;
     },
 
     async readHint(lab, { key, stage }) {
@@ -62,18 +40,7 @@ export function createBackend(storage: SiteStorage, programs: Programs): Backend
       });
     },
 
-    async replay(lab, { isShrunk, ...run }) {
-      const sources = await programs.sourcesOf(lab);
-      const built = await programs.build(sources);
-      const tested =
-        built.kind === 'built' ? resultsOf.get(built.value)?.get(run.scenario) : undefined;
-      const known = tested?.firstBad?.seed === run.seed ? tested.shrunk : undefined;
-      return programs.run(sources, async (worker) => {
-        const shrunk = isShrunk ? (known ?? (await worker.call('shrink', run))) : undefined;
-        return worker.call('replay', { ...run, shrunk });
-      });
-    },
-
+    replay: (lab, run, signal) => runs.replay(lab, run, signal),
     questions: createQuestions(storage, programs),
   };
 }

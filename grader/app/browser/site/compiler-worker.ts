@@ -1,7 +1,11 @@
 /** The Web Worker that compiles a student's work, with esbuild as WebAssembly. */
 import { build, initialize } from 'esbuild-wasm';
+import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
+import type { BuildProblem } from '../../../results/report.ts';
 import { bundleSources } from '../../site/bundle-sources.ts';
 import { SITE_PATHS, type Sources } from '../../site/data.ts';
+import { readSteeredScenarios } from '../../site/steered-scenarios.ts';
+import type { Submission } from '../grader/protocol.ts';
 import { serveTool } from './tool-worker.ts';
 
 const ready = initialize({
@@ -9,7 +13,14 @@ const ready = initialize({
   worker: false,
 });
 
-serveTool(async (sources: Sources) => {
+export type CompileOutcome =
+  | Omit<Submission, 'lab'>
+  | { readonly problems: readonly BuildProblem[] };
+
+serveTool(async (sources: Sources): Promise<CompileOutcome> => {
   await ready;
-  return bundleSources(sources, build);
+  const bundled = await bundleSources(sources, build);
+  if ('problems' in bundled) return bundled;
+  const own = readSteeredScenarios(sources.files[OWN_SCENARIOS_FILE] ?? '');
+  return 'problems' in own ? own : { ...bundled, ...own };
 });

@@ -2,20 +2,28 @@
 import { startApp } from '../app.tsx';
 import type { EditorProps } from '../context.ts';
 import { createBackend } from './backend.ts';
-import { Programs } from './programs.ts';
-import { SiteStorage } from './storage.ts';
+import { createServices } from './services.ts';
 import { createWorkFiles } from './work-files.ts';
 
-const storage = new SiteStorage();
-const programs = new Programs(storage);
+const services = createServices();
+const workFiles = createWorkFiles(services);
 
 startApp(document.body, {
-  backend: createBackend(storage, programs),
+  backend: createBackend(services),
   frontPage: 'first-lab',
   async loadEditor() {
     const { editorFor } = await import('../editor/editor.tsx');
-    const Editor = editorFor(createWorkFiles(storage, programs));
+    const Editor = editorFor(workFiles);
     // The editor starts anew when something else has changed its files.
-    return (props: EditorProps) => <Editor key={storage.revisionOf(props.lab.slug)} {...props} />;
+    return (props: EditorProps) => (
+      <Editor key={services.storage.revisionOf(props.lab.slug)} {...props} />
+    );
+  },
+  async loadSteering() {
+    const [{ steeringPageFor }, { createSteering }] = await Promise.all([
+      import('../steer/steering-page.tsx'),
+      import('./steering.ts'),
+    ]);
+    return steeringPageFor(createSteering(services));
   },
 });

@@ -1,5 +1,5 @@
 /** Turns a student's stored work into a submission that the grader can run. */
-import type { BundleResult } from '../../../bundler/loaded-bundle.ts';
+import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import type { BuildProblem } from '../../../results/report.ts';
 import { sanitizeProblem } from '../../../results/sanitize.ts';
 import type { Built } from '../../backend.ts';
@@ -8,25 +8,26 @@ import type { Connection } from '../grader/client.ts';
 import { loadGrader } from '../grader/load.ts';
 import type { Submission } from '../grader/protocol.ts';
 import { fetchContent } from '../loading.tsx';
+import type { CompileOutcome } from './compiler-worker.ts';
 import type { SiteStorage } from './storage.ts';
 import { ToolWorker } from './tool-worker.ts';
 
 export class Programs {
   readonly #storage: SiteStorage;
-  readonly #compiler = new ToolWorker<Sources, BundleResult>({
+  readonly #compiler = new ToolWorker<Sources, CompileOutcome>({
     path: SITE_PATHS.compilerWorker,
     name: 'The compiler',
   });
-  /** The last build, so that a test, its replays and its questions share one. */
   #last: { readonly key: string; readonly built: Built<Submission> } | undefined;
 
   constructor(storage: SiteStorage) {
     this.#storage = storage;
   }
 
-  /** Begins to download the compiler, while the student is still typing. */
-  prepare(): void {
-    this.#compiler.start();
+  /** The first build takes seconds, so it is made while the student is still typing. */
+  warmUp(sources: Sources): void {
+    // An error comes back with the next test, which can show it.
+    if (!this.#compiler.isRunning) this.#compiler.run(sources).catch(() => {});
   }
 
   async sourcesOf(slug: string): Promise<Sources> {
@@ -34,28 +35,21 @@ export class Programs {
     return { ...work, used: await Promise.all(work.lab.uses.map((used) => this.#workOn(used))) };
   }
 
-  /** The result is the same object for as long as the code is the same. */
-  async build(sources: Sources): Promise<Built<Submission>> {
-    const key = JSON.stringify([sources.lab.slug, [sources, ...sources.used].map(codeOf)]);
+  /** The stored work on a lab. The result is the same object for as long as its code is the same. */
+  async current(slug: string): Promise<Built<Submission>> {
+    const sources = await this.sourcesOf(slug);
+    const key = JSON.stringify([slug, [sources, ...sources.used].map(codeOf)]);
     if (this.#last?.key === key) return this.#last.built;
-    const result = await this.#bundle(sources);
-    const built: Built<Submission> =
-      'problems' in result
-        ? { kind: 'problems', problems: result.problems.map(sanitizeProblem) }
-        : { kind: 'built', value: { lab: sources.lab.slug, loaded: result.loaded } };
+    const built = await this.build(sources);
     this.#last = { key, built };
     return built;
   }
 
-  /** Opens the code in a worker for the time of `use`. */
-  async run<Value>(
-    sources: Sources,
-    use: (connection: Connection) => Promise<Value>,
-  ): Promise<Built<Value>> {
-    const [built, grader] = await Promise.all([this.build(sources), loadGrader()]);
-    if (built.kind === 'problems') return built;
-    const connection = grader.connect(built.value);
-    return { kind: 'built', value: await use(connection).finally(() => connection.close()) };
+  async build(sources: Sources): Promise<Built<Submission>> {
+    const outcome = await this.#compile(sources);
+    return 'problems' in outcome
+      ? { kind: 'problems', problems: outcome.problems.map(sanitizeProblem) }
+      : { kind: 'built', value: { lab: sources.lab.slug, ...outcome } };
   }
 
   async #workOn(slug: string): Promise<Work> {
@@ -67,21 +61,34 @@ export class Programs {
     return { lab, files: { ...lab.skeleton, ...Object.fromEntries(edits) } };
   }
 
-  async #bundle(sources: Sources): Promise<BundleResult> {
-    const { lab, used } = sources;
+  async #compile(sources: Sources): Promise<CompileOutcome> {
+    const { lab, used, files } = sources;
     const unwritten = used.filter(isSkeleton);
     if (unwritten.length > 0)
       return { problems: unwritten.map((other) => unwrittenLabProblem(lab, other.lab)) };
-    if (used.length === 0 && isSkeleton(sources))
-      return fetchContent(SITE_PATHS.skeleton(lab.slug));
-    return this.#compiler.run(sources);
+    const isPrebuilt = used.length === 0 && isSkeleton(sources) && !files[OWN_SCENARIOS_FILE];
+    return isPrebuilt ? fetchContent(SITE_PATHS.skeleton(lab.slug)) : this.#compiler.run(sources);
   }
+}
+
+/** Opens a build in a worker for the time of `use`, or until `signal` aborts. */
+export async function inWorker<Value>(
+  built: Built<Submission>,
+  use: (worker: Connection) => Promise<Value>,
+  signal?: AbortSignal,
+): Promise<Built<Value>> {
+  if (built.kind === 'problems') return built;
+  const { connect } = await loadGrader();
+  signal?.throwIfAborted();
+  const worker = connect(built.value);
+  signal?.addEventListener('abort', worker.close);
+  return { kind: 'built', value: await use(worker).finally(worker.close) };
 }
 
 const codeOf = ({ files }: Work) => Object.entries(files).filter(([name]) => name.endsWith('.ts'));
 
-export const isSkeleton = (work: Work) =>
-  codeOf(work).every(([name, text]) => text === work.lab.skeleton[name]);
+export const isSkeleton = ({ lab, files }: Work) =>
+  Object.entries(lab.skeleton).every(([name, text]) => files[name] === text);
 
 const unwrittenLabProblem = (lab: SiteLab, other: SiteLab): BuildProblem => ({
   where: `../${other.slug}/${other.layout.entry}`,

@@ -9,16 +9,16 @@ import { answerProblemOf } from '../../../questions/question.ts';
 import type { QuestionSheet } from '../../../questions/sheet.ts';
 import type { Backend, Built } from '../../backend.ts';
 import { quizOf } from '../../quiz.ts';
-import type { Programs } from './programs.ts';
+import { inWorker, type Programs } from './programs.ts';
 import type { SiteStorage } from './storage.ts';
 
 export function createQuestions(storage: SiteStorage, programs: Programs): Backend['questions'] {
   /** The last sheet of each lab. Making one takes many runs, which an answer must not wait for. */
   const sheets = new Map<string, Built<QuestionSheet>>();
 
-  async function makeSheet(lab: string): Promise<Built<QuestionSheet>> {
-    const sources = await programs.sourcesOf(lab);
-    const sheet = await programs.run(sources, (worker) => worker.call('questions', undefined));
+  async function makeSheet(lab: string, signal?: AbortSignal): Promise<Built<QuestionSheet>> {
+    const built = await programs.current(lab);
+    const sheet = await inWorker(built, (worker) => worker.call('questions', undefined), signal);
     sheets.set(lab, sheet);
     return sheet;
   }
@@ -29,8 +29,8 @@ export function createQuestions(storage: SiteStorage, programs: Programs): Backe
   }
 
   return {
-    async ask(lab) {
-      const sheet = await makeSheet(lab);
+    async ask(lab, signal) {
+      const sheet = await makeSheet(lab, signal);
       if (sheet.kind === 'problems') return sheet;
       return { kind: 'built', value: quizOf(sheet.value, answersTo(lab)) };
     },

@@ -27,7 +27,11 @@ export class ToolWorker<Request, Result> {
     this.#name = name;
   }
 
-  start(): Worker {
+  get isRunning(): boolean {
+    return this.#worker !== undefined;
+  }
+
+  #start(): Worker {
     if (this.#worker !== undefined) return this.#worker;
     const worker = new Worker(this.#path, { type: 'module' });
     worker.onmessage = ({ data }: MessageEvent<Reply<Result>>) =>
@@ -38,7 +42,7 @@ export class ToolWorker<Request, Result> {
   }
 
   async run(request: Request): Promise<Result> {
-    this.start().postMessage(request);
+    this.#start().postMessage(request);
     const reply = await new Promise<Reply<Result>>((resolve) => this.#pending.push(resolve));
     if ('result' in reply) return reply.result;
     throw new Error(`${this.#name} has stopped: ${reply.error}. Your work is kept; try again.`);

@@ -2,14 +2,14 @@
 import { ANSWERS_FILE } from '../../../questions/answers.ts';
 import type { TypeProblem, WorkFiles } from '../../backend.ts';
 import { SITE_PATHS } from '../../site/data.ts';
-import { isSkeleton, type Programs } from './programs.ts';
-import type { SiteStorage } from './storage.ts';
+import { isSkeleton } from './programs.ts';
+import type { SiteServices } from './services.ts';
 import { ToolWorker } from './tool-worker.ts';
 import type { TypeCheck } from './type-checker.ts';
 
 const ARCHIVE_NAME = 'faultlab-work.zip';
 
-export function createWorkFiles(storage: SiteStorage, programs: Programs): WorkFiles {
+export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles {
   const typeChecker = new ToolWorker<TypeCheck, TypeProblem[]>({
     path: SITE_PATHS.typesWorker,
     name: 'The type checker',
@@ -23,9 +23,9 @@ export function createWorkFiles(storage: SiteStorage, programs: Programs): WorkF
     },
 
     async write(slug, { name, text }) {
-      const { lab } = await programs.sourcesOf(slug);
-      programs.prepare();
-      storage.setFile(slug, name, text === lab.skeleton[name] ? undefined : text);
+      const sources = await programs.sourcesOf(slug);
+      programs.warmUp(sources);
+      storage.setFile(slug, name, text === sources.lab.skeleton[name] ? undefined : text);
     },
 
     async typeErrors(slug, name) {

@@ -1,0 +1,95 @@
+/** Tests and replays a student's work in Web Workers, as `lab test` and `lab view` do. */
+import { isCutOff, type Report, type ShrinkResult } from '../../../results/report.ts';
+import type { RunPageData } from '../../../viewer/run/data.ts';
+import type { Built, RunChoice, TestOptions, TestOutcome } from '../../backend.ts';
+import type { Sources, TextFiles } from '../../site/data.ts';
+import { loadGrader } from '../grader/load.ts';
+import type { Submission } from '../grader/protocol.ts';
+import { inWorker, isSkeleton, type Programs } from './programs.ts';
+
+export class Runs {
+  readonly #programs: Programs;
+  /** The shrunk failures of each build, as `A1 7`. Finding one again would take seconds. */
+  readonly #shrunk = new WeakMap<Submission, Map<string, ShrinkResult>>();
+
+  constructor(programs: Programs) {
+    this.#programs = programs;
+  }
+
+  /** `earnedByScenario` has the student's best points so far. */
+  async test(
+    lab: string,
+    options: TestOptions,
+    earnedByScenario: Readonly<Record<string, number>>,
+  ): Promise<TestOutcome> {
+    const [sources, built, grader] = await Promise.all([
+      this.#programs.sourcesOf(lab),
+      this.#programs.current(lab),
+      loadGrader(),
+    ]);
+    if (built.kind === 'problems')
+      return { report: await grader.reportProblems(lab, built.problems) };
+    const failures = this.#shrunk.get(built.value) ?? new Map<string, ShrinkResult>();
+    this.#shrunk.set(built.value, failures);
+    const report = await grader.grade(built.value, {
+      ...options,
+      seeds: { mode: 'test' },
+      files: sources.files,
+      onProgress(progress) {
+        const { id, firstBad, shrunk } = progress.type === 'scenario' ? progress.result : {};
+        if (shrunk !== undefined) failures.set(`${id} ${firstBad?.seed}`, shrunk);
+        options.onProgress(progress);
+      },
+    });
+    return { report, stubs: await this.#stubsOf(report, sources, earnedByScenario) };
+  }
+
+  async replay(lab: string, run: RunChoice, signal: AbortSignal): Promise<Built<RunPageData>> {
+    const built = await this.#programs.current(lab);
+    const shrunk = await this.shrunkOf(built, run, signal);
+    return inWorker(built, (worker) => worker.call('replay', { ...run, shrunk }), signal);
+  }
+
+  /** Undefined if the whole run is asked for, or if it passes. */
+  async shrunkOf(
+    built: Built<Submission>,
+    run: RunChoice,
+    signal?: AbortSignal,
+  ): Promise<ShrinkResult | undefined> {
+    if (!run.isShrunk || built.kind === 'problems') return undefined;
+    const known = this.#shrunk.get(built.value)?.get(`${run.scenario} ${run.seed}`);
+    if (known !== undefined) return known;
+    const found = await inWorker(built, (worker) => worker.call('shrink', run), signal);
+    return found.kind === 'built' ? found.value : undefined;
+  }
+
+  /** In a bare skeleton everything is a stub, and saying so is not worth loading the compiler. */
+  async #stubsOf(
+    report: Report,
+    sources: Sources,
+    earnedBefore: Readonly<Record<string, number>>,
+  ): Promise<TestOutcome['stubs']> {
+    const results = report.parts.flatMap((part) => part.scenarios);
+    const { id: scenario = '', firstBad } =
+      results.find(({ verdict }) => verdict === 'failed') ?? {};
+    if (firstBad === undefined || isCutOff(firstBad) || isSkeleton(sources)) return undefined;
+    const { describeNeededStubs } = await import('../../../submission/needed-stubs.ts');
+    const { lab, files } = sources;
+    const passed = results.filter(({ earned }) => earned > 0).map(({ id, earned }) => [id, earned]);
+    const text = await describeNeededStubs({
+      scenario,
+      scenarioIds: lab.scenarioIds,
+      earnedByScenario: { ...earnedBefore, ...Object.fromEntries(passed) },
+      files: Object.entries(lab.skeleton)
+        .filter(([file]) => file.endsWith('.ts') && !lab.layout.given.includes(file))
+        .map(([file, skeleton]) => ({ file, skeleton, source: files[file] ?? skeleton })),
+      runProbed: async (texts: TextFiles) => {
+        const built = await this.#programs.build({ ...sources, files: { ...files, ...texts } });
+        const run = { scenario, seed: firstBad.seed };
+        const probes = await inWorker(built, (worker) => worker.call('probes', run));
+        return probes.kind === 'built' ? probes.value : [];
+      },
+    });
+    return text === undefined ? undefined : { scenario, text };
+  }
+}

@@ -1,0 +1,65 @@
+/** Steering in a static site. Its worker stays open, and so warm, while the code is the same. */
+import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
+import { isShorter } from '../../../runners/simulation/shrink.ts';
+import { appendScenario, describeUnappendable } from '../../../steering/source.ts';
+import { partsWithPoints, type StartRequest } from '../../../steering/start.ts';
+import type { Built } from '../../backend.ts';
+import type { SteeringBackend, SteeringBeginning } from '../../steering.ts';
+import type { Connection } from '../grader/client.ts';
+import { loadGrader } from '../grader/load.ts';
+import type { Submission } from '../grader/protocol.ts';
+import type { SiteServices } from './services.ts';
+
+let open: { readonly submission: Submission; readonly worker: Connection } | undefined;
+
+export function createSteering({ storage, programs, runs }: SiteServices): SteeringBackend {
+  async function withWorker<Value>(
+    lab: string,
+    use: (worker: Connection) => Promise<Value>,
+  ): Promise<Built<Value>> {
+    const [built, { connect }] = await Promise.all([programs.current(lab), loadGrader()]);
+    if (built.kind === 'problems') return built;
+    if (open?.submission !== built.value || open.worker.hasEnded()) {
+      open?.worker.close();
+      open = { submission: built.value, worker: connect(built.value) };
+    }
+    return { kind: 'built', value: await use(open.worker) };
+  }
+
+  async function requestOf(lab: string, beginning: SteeringBeginning): Promise<StartRequest> {
+    const { run, event, atMs, part, nodes, seed } = beginning;
+    if (run === undefined) {
+      const partsReached = partsWithPoints(storage.progress().labs[lab]?.best.parts);
+      return { part, nodes, seed, partsReached };
+    }
+    const shrunk = await runs.shrunkOf(await programs.current(lab), run);
+    const plan = shrunk && isShorter(shrunk) ? shrunk.plan : undefined;
+    return { scenario: run.scenario, seed: run.seed, plan, event, atMs };
+  }
+
+  return {
+    async start({ lab }, beginning) {
+      const request = await requestOf(lab, beginning);
+      return withWorker(lab, async (worker) => {
+        const start = await worker.call('startSteering', request);
+        if ('what' in start) throw new Error(start.what);
+        return start;
+      });
+    },
+
+    play: ({ lab }, script) => withWorker(lab, (worker) => worker.call('steer', script)),
+
+    async save(lab, scenario) {
+      const file = OWN_SCENARIOS_FILE;
+      const source = appendScenario(storage.edits(lab)[file], scenario);
+      if (source === undefined) throw new Error(describeUnappendable(file, scenario));
+      try {
+        storage.setFile(lab, file, source);
+      } finally {
+        storage.markChanged(lab);
+      }
+      const ids = await withWorker(lab, (worker) => worker.call('scenarioIds', undefined));
+      return { id: (ids.kind === 'built' && ids.value.at(-1)) || '', file };
+    },
+  };
+}

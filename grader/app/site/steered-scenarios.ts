@@ -1,0 +1,70 @@
+/**
+ * Reads the scenarios that steering has saved in `my.scenarios.ts`, without running the file. Other
+ * scenarios are code that needs Node, so a site refuses them.
+ */
+import type { AnyNode, Position } from 'acorn';
+import { OWN_SCENARIOS_FILE, type SteeredScenario } from '../../lab/own-scenario.ts';
+import type { BuildProblem } from '../../results/report.ts';
+import { steeredScenarioSchema } from '../../steering/schema.ts';
+import { pathsIn } from '../../submission/syntax.ts';
+
+const NOT_DATA = 'this is code, not plain data';
+const ADVICE = 'A browser runs only scenarios as steering saves them. Others need lab test.';
+
+/** It has the form of acorn's own errors. */
+const errorAt = (node: AnyNode | undefined, message: string) =>
+  Object.assign(new SyntaxError(message), { loc: node?.loc?.start });
+
+/** A file that has no code has no scenarios. */
+export function readSteeredScenarios(
+  source: string,
+):
+  | { readonly steered: readonly SteeredScenario[] }
+  | { readonly problems: readonly BuildProblem[] } {
+  try {
+    return { steered: elementsIn(source).map(scenarioOf) };
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    const { line, column }: Position = Object(error).loc ?? { line: 1, column: 0 };
+    const problem = {
+      where: `${OWN_SCENARIOS_FILE}:${line}:${column + 1}`,
+      text: error.message.replace(/ \(\d+:\d+\)$/, ''),
+      line: source.split('\n')[line - 1]?.trim(),
+      advice: ADVICE,
+    };
+    return { problems: [problem] };
+  }
+}
+
+function elementsIn(source: string): AnyNode[] {
+  const [program, ...nodes] = pathsIn(source, () => false).map(({ node }) => node);
+  if (nodes.length === 0) return [];
+  const exported = nodes.find((node) => node.type === 'ExportDefaultDeclaration')?.declaration;
+  const list = exported?.type === 'CallExpression' ? exported.arguments[0] : exported;
+  if (list?.type === 'ArrayExpression') return list.elements.filter((element) => element !== null);
+  throw errorAt(list ?? program, 'its default export must be defineScenarios([…])');
+}
+
+function scenarioOf(element: AnyNode): SteeredScenario {
+  const { data, error } = steeredScenarioSchema.safeParse(dataOf(element));
+  if (error === undefined) return data;
+  const [{ path = [], message = '' } = {}] = error.issues;
+  const member = path.join(', ').replace(/^steps, (\d+)/, (_, i) => `step ${Number(i) + 1}`);
+  throw errorAt(element, member ? `${member}: ${message}` : message);
+}
+
+/** The value of an expression that consists of literals. */
+function dataOf(node: AnyNode): unknown {
+  if (node.type === 'Literal') return node.value;
+  if (node.type === 'ArrayExpression') return node.elements.map((item) => item && dataOf(item));
+  if (node.type === 'UnaryExpression' && node.operator === '-')
+    return -Number(dataOf(node.argument));
+  if (node.type !== 'ObjectExpression') throw errorAt(node, NOT_DATA);
+  return Object.fromEntries(
+    node.properties.map((property) => {
+      if (property.type !== 'Property') throw errorAt(property, NOT_DATA);
+      const { key, value, computed } = property;
+      return [key.type === 'Identifier' && !computed ? key.name : dataOf(key), dataOf(value)];
+    }),
+  );
+}

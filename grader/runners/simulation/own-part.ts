@@ -1,0 +1,47 @@
+/** Makes a last part without points of a student's own scenarios. It does no I/O. */
+import { findScenario, type SimulatedLab } from '../../lab/lab.ts';
+import {
+  OWN_SCENARIOS_FILE,
+  type OwnScenario,
+  type SteeredScenario,
+} from '../../lab/own-scenario.ts';
+import type { Scenario } from '../../lab/scenario.ts';
+import { savedScenario } from '../../steering/saved.ts';
+
+/** The letters for the added part. The first that the lab does not use is taken. */
+const PART_IDS = [...'MNOPQSTUVWXYZ'];
+
+export function withOwnPart(
+  lab: SimulatedLab,
+  own: readonly (OwnScenario | SteeredScenario)[],
+): SimulatedLab {
+  const partId = PART_IDS.find((id) => lab.parts.every((part) => part.id !== id)) ?? '';
+  // A lab chooses its invariants by scenario, so each own one has a scenario of the lab as a model.
+  const models = new Map<string, Scenario>();
+  const scenarios = own.map((each, i): Scenario => {
+    const id = `${partId}${i + 1}`;
+    if ('steps' in each) {
+      const base = findScenario(lab, each.basedOn);
+      if (base !== undefined) models.set(id, base);
+      return savedScenario(lab, id, each);
+    }
+    const { part, nodes, seeds = 5, ...rest } = each;
+    const model = (lab.parts.find(({ id }) => id === part) ?? lab.parts[0])?.scenarios[0];
+    if (model !== undefined)
+      models.set(id, { ...model, nodes: nodes ?? model.nodes, bypassesWorkload: true });
+    return {
+      ...rest,
+      id,
+      points: 0,
+      bypassesWorkload: true,
+      nodes: nodes ?? model?.nodes ?? 1,
+      seeds: { test: seeds, grade: seeds },
+      lookAt: `is the code wrong, or the scenario? (${OWN_SCENARIOS_FILE})`,
+    };
+  });
+  return {
+    ...lab,
+    parts: [...lab.parts, { id: partId, title: 'Your scenarios', scenarios }],
+    invariants: (scenario) => lab.invariants(models.get(scenario.id) ?? scenario),
+  };
+}

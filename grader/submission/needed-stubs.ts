@@ -1,0 +1,85 @@
+/**
+ * Tells a student that a failing run used code which is still the skeleton's. Without this, the
+ * rule and the hints of a scenario send them to the file that they have already written.
+ */
+import { instrument } from './probes.ts';
+import { type Stub, stubsIn } from './stubs.ts';
+
+const STUBS_SHOWN = 2;
+
+export interface StubSearch {
+  /** The id of the scenario that failed. */
+  readonly scenario: string;
+  /** The scenarios whose TODOs may be open as well, if they come before it and have no points. */
+  readonly scenarioIds: readonly string[];
+  readonly earnedByScenario: Readonly<Record<string, number>>;
+  /** The files that the student may edit. */
+  readonly files: readonly {
+    readonly file: string;
+    readonly skeleton: string;
+    readonly source: string;
+  }[];
+  /**
+   * Repeats the run with these texts, by file, and returns the ids of the probes in its trace.
+   * Without it, each stub that is due counts.
+   */
+  readonly runProbed?:
+    | ((texts: Readonly<Record<string, string>>) => Promise<readonly number[]>)
+    | undefined;
+}
+
+interface LocatedStub extends Stub {
+  readonly file: string;
+  readonly source: string;
+}
+
+/** Describes the stubs that the run needed, one on each line; undefined if there are none. */
+export async function describeNeededStubs(search: StubSearch): Promise<string | undefined> {
+  const due = dueStubs(search);
+  const needed =
+    due.length > 0 && search.runProbed ? await thoseThatRan(due, search.runProbed) : due;
+  if (needed.length === 0) return undefined;
+  const lines = needed.slice(0, STUBS_SHOWN).map(({ file, line, name, todos: [todo] }) => {
+    const what = name === undefined ? `${todo?.line}: the file` : `${line}: ${name}`;
+    return `${file}:${what} is still the skeleton's (TODO(${todo?.target}))`;
+  });
+  const more = needed.length - lines.length;
+  return [...lines, ...(more > 0 ? [`and ${more} more`] : [])].join('\n');
+}
+
+/**
+ * The stubs with a TODO for this scenario, or for an earlier one that has never passed. The TODOs of
+ * a passed scenario are done, wherever the code went.
+ */
+function dueStubs({ scenario, scenarioIds, earnedByScenario, files }: StubSearch): LocatedStub[] {
+  const earlier = scenarioIds.slice(0, Math.max(0, scenarioIds.indexOf(scenario)));
+  const open = [...earlier.filter((id) => !earnedByScenario[id]), scenario];
+  const rankOf = (target = '') => open.findIndex((id) => id === target || id[0] === target);
+  return files
+    .flatMap(({ file, skeleton, source }) => {
+      const stubs = stubsIn({ skeleton, source }, { isTypeScript: file.endsWith('.ts') });
+      return stubs.flatMap((stub) => {
+        const todos = stub.todos.filter(({ target }) => rankOf(target) >= 0);
+        return todos.length === 0 ? [] : { ...stub, todos, file, source };
+      });
+    })
+    .sort((a, b) => rankOf(a.todos[0]?.target) - rankOf(b.todos[0]?.target));
+}
+
+/** Repeats the run with a probe in each stub. A stub that is a whole file always counts. */
+async function thoseThatRan(
+  stubs: readonly LocatedStub[],
+  runProbed: NonNullable<StubSearch['runProbed']>,
+): Promise<readonly LocatedStub[]> {
+  const sources = new Map(stubs.map(({ file, source }) => [file, source]));
+  const texts = [...sources].map(([file, source]) => {
+    const sites = stubs.map(({ file: other, bodyStart: start }) =>
+      other === file && start !== undefined ? { start } : undefined,
+    );
+    return [file, instrument(source, sites)];
+  });
+  // The code may have been edited since the run failed, and may no longer build.
+  const reached = await runProbed(Object.fromEntries(texts)).catch(() => []);
+  const functions = [...new Set(reached)].flatMap((id) => stubs[id] ?? []);
+  return [...functions, ...stubs.filter(({ name }) => name === undefined)];
+}
