@@ -6,6 +6,7 @@ import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { installedIn } from '../../grader/os/root.ts';
+import { platformObstacle } from '../../grader/servers/backend.ts';
 import { defineCommand } from '../command.ts';
 import { entryLines, type Ui } from '../terminal/ui.ts';
 import { beginLab } from '../workspace/begin.ts';
@@ -88,6 +89,8 @@ export const command = defineCommand({
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );
+    const obstacle = isOnServers(lab) ? platformObstacle() : undefined;
+    if (obstacle !== undefined) ui.out(...entryLines('but', obstacle));
     if (missingLabs.length > 0) {
       const hasReferences = missingLabs.every((dependency) =>
         existsSync(solutionFolder(dependency)),

@@ -55,11 +55,12 @@ export function readRecord(folder: string): RecordReading {
 
 /**
  * Earlier versions wrote no record. Their programs are listed without a hash, so that an update
- * takes them for edited, and backs them up.
+ * takes them for edited, and backs them up. On Windows they have also exported hidden parts.
  */
 function inferRecord(folder: string): ExportRecord {
   const labs = COLLECTIONS.flatMap((collection) => labsIn(join(folder, collection)));
-  const programs = ['bin', 'cli', 'grader'].flatMap((name) => [
+  const hidden = COLLECTIONS.flatMap((name) => labs.map((slug) => `${name}/${slug}/hidden`));
+  const programs = ['bin', 'cli', 'grader', ...hidden].flatMap((name) => [
     ...readSources(name, folder).keys(),
   ]);
   return {

@@ -49,12 +49,17 @@ test('an export without a record is known by its folders', () => {
     'package.json': '{"name": "faultlab"}',
     'grader/old.ts': '',
     'labs/raft/lab.ts': '',
+    'labs/raft/hidden/leak.ts': '',
     'labs/kit/calls.ts': '',
     'outages/github-2018/lab.ts': '',
     'solutions/raft/raft.ts': '',
   });
   expect(readRecord(folder)).toMatchObject({
-    record: { labs: ['raft', 'github-2018'], references: ['raft'], files: { 'grader/old.ts': '' } },
+    record: {
+      labs: ['raft', 'github-2018'],
+      references: ['raft'],
+      files: { 'grader/old.ts': '', 'labs/raft/hidden/leak.ts': '' },
+    },
   });
 });
 

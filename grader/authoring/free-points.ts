@@ -83,8 +83,15 @@ export async function describeFreePoints(lab: SimulatedLab, workspace: string): 
     : {};
   const bundle = (edits: Mutant['edit']) => bundleReference(lab, edits);
   const referenceRuns = await runReference(lab, scenariosOf(lab));
+  let noOps: LoadedNoOp[];
+  try {
+    noOps = await noOpPrograms(lab, (declared ?? {}) as NoOpPrograms, bundle);
+  } catch (error) {
+    if (!(error instanceof SubmissionProblems)) throw error;
+    return ['repairs that do no work were not tried: each shipped file must export a class'];
+  }
   const sentences: string[] = [];
-  for (const noOp of await noOpPrograms(lab, (declared ?? {}) as NoOpPrograms, bundle)) {
+  for (const noOp of noOps) {
     const passed = await scenariosPassedBy(lab, noOp, referenceRuns);
     const unlisted = passed.filter((id) => noOp.earns[id] === undefined);
     if (unlisted.length > 0)

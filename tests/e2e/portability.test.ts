@@ -84,6 +84,7 @@ describe.each(SYSTEMS)('on $name', LONG, ({ name, node, isWindows }) => {
     [['up', 'postgres', '--healthy'], 3],
     [['doctor', 'etcd-lock'], 3],
     [['doctor'], 0],
+    [['start', 'redis-slots'], 0],
     [['grade', join(ROOT, 'solutions', 'postgres-lag'), '--lab', 'postgres-lag'], 3],
   ])('lab %j says that servers need WSL 2', async (args, exitCode) => {
     expect((await lab(args, { exitCode })).replaceAll(/\s+/g, ' ')).toContain('need WSL 2');
