@@ -28,15 +28,20 @@ type Opening = keyof typeof CLOSING;
 const notClosed = (open: Opening) =>
   `"${open}" is not closed by "${String.fromCharCode(CLOSING[open])}"`;
 
+/** A log has a form in each line, and a new reader for each would cost more than the form. */
+let formReader: EdnReader | undefined;
+
 /** Parses the first form, and returns it with the text after it. @throws {HistoryError} */
 export function readEdnForm(text: string, line = 1): { value: unknown; rest: string } {
-  const reader = new EdnReader();
-  reader.text = text;
-  reader.line = line;
-  return { value: reader.form(0), rest: text.slice(reader.at) };
+  formReader ??= new EdnReader();
+  formReader.start(text, { line, isLast: true });
+  return { value: formReader.form(0), rest: text.slice(formReader.at) };
 }
 
-/** Parses a sequence of forms. A top-level list or vector is flattened into its elements. */
+/**
+ * Parses a sequence of events, of which it keeps the fields that Jepsen defines. A top-level list or
+ * vector is flattened into its elements.
+ */
 export class EdnParser implements Parser {
   readonly #reader = new EdnReader();
   readonly #onForm: OnForm;
@@ -49,7 +54,8 @@ export class EdnParser implements Parser {
   }
 
   parse(text: string, { isLast }: { readonly isLast: boolean }): number {
-    const reader = Object.assign(this.#reader, { text, isLast, at: 0, line: this.line });
+    const reader = this.#reader;
+    reader.start(text, { line: this.line, isLast });
     let parsed = 0;
     try {
       for (let hasMore = true; hasMore; ) {
@@ -76,8 +82,29 @@ export class EdnParser implements Parser {
     } else if (this.#list !== undefined && char === CLOSING[this.#list.open]) {
       this.#list = undefined;
       reader.at++;
-    } else this.#onForm(reader.form(0), line);
+    } else this.#onForm(reader.event(), line);
     return true;
+  }
+}
+
+/** An object of one fixed shape fills several times as fast as one that grows. */
+class EventFields {
+  type: unknown;
+  process: unknown;
+  f: unknown;
+  key: unknown;
+  value: unknown;
+  index: unknown;
+  time: unknown;
+
+  set(name: unknown, value: unknown): void {
+    if (name === 'type') this.type = value;
+    else if (name === 'process') this.process = value;
+    else if (name === 'f') this.f = value;
+    else if (name === 'value') this.value = value;
+    else if (name === 'index') this.index = value;
+    else if (name === 'time') this.time = value;
+    else if (name === 'key') this.key = value;
   }
 }
 
@@ -97,9 +124,25 @@ class EdnReader extends EdnScanner {
   }
 
   form(depth: number): unknown {
-    this.#requireDepth(depth);
     if (depth === 0) this.#elementCount = 0;
+    this.#requireDepth(depth);
     return this.#formAt(this.peekForm(depth), depth);
+  }
+
+  /** A top-level form. Of a map, with a tag or without, only the fields of an event are kept. */
+  event(): unknown {
+    this.#elementCount = 0;
+    if (this.peek() === HASH && this.text[this.at + 1] !== '{') this.#skipTag();
+    const char = this.peekForm(0);
+    if (char !== OPEN_MAP) return this.#formAt(char, 0);
+    const fields = new EventFields();
+    this.#entries(0, fields);
+    return fields;
+  }
+
+  #skipTag(): void {
+    this.at++;
+    this.atom();
   }
 
   #requireDepth(depth: number): void {
@@ -147,8 +190,16 @@ class EdnReader extends EdnScanner {
   }
 
   #map(depth: number): object {
+    const entries: [string, unknown][] = [];
+    this.#entries(depth, {
+      set: (key, value) =>
+        entries.push([typeof key === 'string' ? key : canonicalJson(key), value]),
+    });
+    return Object.fromEntries(entries);
+  }
+
+  #entries(depth: number, target: { set(key: unknown, value: unknown): unknown }): void {
     const { line } = this;
-    const map: Record<string, unknown> = {};
     this.at++;
     for (let char = this.peekForm(depth); char !== CLOSE_MAP; char = this.peekForm(depth)) {
       if (char === END) this.endsEarly(line, notClosed('{'));
@@ -156,21 +207,18 @@ class EdnReader extends EdnScanner {
       const next = this.peekForm(depth);
       if (next === END) this.endsEarly(line, notClosed('{'));
       if (next === CLOSE_MAP) throw new HistoryError(line, 'a map has a key without a value');
-      const value = this.#formAt(next, depth + 1);
-      if (key === '__proto__')
-        Object.defineProperty(map, key, { value, enumerable: true, configurable: true });
-      else map[typeof key === 'string' ? key : canonicalJson(key)] = value;
+      target.set(key, this.#formAt(next, depth + 1));
     }
     this.at++;
-    return map;
   }
 
   /** `#{…}` is a set, and `#tag form` is read as the form. */
   #setOrTagged(depth: number): unknown {
-    if (this.text[++this.at] !== '{') {
-      this.atom();
+    if (this.text[this.at + 1] !== '{') {
+      this.#skipTag();
       return this.form(depth + 1);
     }
+    this.at++;
     return this.#sequence('#{', depth)
       .map((element) => ({ element, text: canonicalJson(element) }))
       .sort((a, b) => (a.text < b.text ? -1 : 1))

@@ -25,8 +25,6 @@ interface Process {
   notBefore: number;
 }
 
-const TYPES = ['invoke', 'ok', 'fail', 'info'];
-
 export class EventPairer {
   readonly #onCompleted: ((operation: RawOperation) => void) | undefined;
   readonly #operations: RawOperation[] = [];
@@ -60,8 +58,8 @@ export class EventPairer {
   /** @throws {HistoryError} */
   add(event: LogEvent): void {
     const { type, line } = event;
-    if (!TYPES.includes(type))
-      throw new HistoryError(line, `the type is "${type}"; expected ${TYPES.join(', ')}`);
+    if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info')
+      throw new HistoryError(line, `the type is "${type}"; expected invoke, ok, fail, info`);
     const at = this.#lines.push(line) - 1;
     if (this.#uninvoked !== undefined) {
       if (type !== 'invoke') {
@@ -84,6 +82,8 @@ export class EventPairer {
   finish(): Recording {
     const [lines, annotations] = [this.#lines, this.#annotations];
     const operations = this.#uninvoked ? fromCompletionsOnly(this.#uninvoked) : this.#operations;
+    for (const operation of operations)
+      if (operation.outcome === 'unknown') operation.returnAt = Number.POSITIVE_INFINITY;
     // A time between two events belongs to a part of an operation, such as a drain.
     const eventAt = (time: number) => Math.max(0, Math.round(time));
     if (lines.every((line, i) => line !== lines[i + 1])) {
@@ -124,7 +124,8 @@ export class EventPairer {
       answered: undefined,
       outcome: 'unknown',
       callAt: at,
-      returnAt: Number.POSITIVE_INFINITY,
+      // Infinity would make V8 box this field in all operations, so `finish` sets it where it stays.
+      returnAt: at,
     };
     this.#operations.push(process.pending);
   }

@@ -70,7 +70,7 @@ test.each([
   ['JSON lines', () => EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('')],
   ['JSON on many lines', () => `${JSON.stringify(EVENTS, null, 1)}\n`],
   ['a log', () => LOG],
-])('%s is read alike in pieces of any size, with any line ends', (_, part) => {
+])('%s is read alike in pieces of any size, with any line ends', { tags: ['long'] }, (_, part) => {
   const text = Array.from({ length: 40 }, (_, n) => part(n)).join('');
   for (const lineEnd of ['\n', '\r\n', '\r']) {
     const file = text.replaceAll('\n', lineEnd);
@@ -84,7 +84,7 @@ test.each([
   }
 });
 
-test('an operation past the limit is refused before the rest is read', () => {
+test('an operation past the limit is refused before the rest is read', { tags: ['long'] }, () => {
   const reader = new HistoryReader();
   const piece = 'x'.repeat(17e6);
   reader.push(`${EDN}{:value "`);
