@@ -36,7 +36,7 @@ export function historyPageData(options: HistoryPageOptions): HistoryPageData {
     question.type === 'transactions'
       ? drawTransactions(question, options)
       : drawObjects(question, options);
-  return { title, verdict, summary, operationCount: question.history.length, ...drawing };
+  return { title, verdict, summary, ...drawing };
 }
 
 function commonSource({ question: { history, claim }, annotations }: HistoryPageOptions) {

@@ -6,7 +6,6 @@ export interface HistoryPageData {
   readonly summary: string;
   /** The proof, or why there is none, in paragraphs. */
   readonly explanation: readonly string[];
-  readonly operationCount: number;
   /** One for each key that is drawn; transactions have a single one. */
   readonly timelines: readonly Timeline[];
   readonly keyCount: number;

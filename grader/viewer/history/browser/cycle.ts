@@ -1,7 +1,7 @@
 /** Draws a cycle of transactions as a graph: clockwise in two rows, with numbered edges. */
 import { appendSvg, createElement } from '../../shared/browser/dom.ts';
 import type { Cycle, Timeline } from '../data.ts';
-import { CHAR_PX, PADDING_PX, shorten } from './layout.ts';
+import { CHAR_PX, PADDING_PX } from './layout.ts';
 
 const LINE_PX = 17;
 const STEP_CHARS_MAX = 30;
@@ -61,7 +61,7 @@ export function drawCycle(
     const shown = steps.length > lines ? [...steps.slice(0, lines - 1), '…'] : steps;
     for (const [row, text] of [`${name}  ${client}, ${location}`, ...shown].entries()) {
       const place = { x: x + PADDING_PX, y: y + PADDING_PX + (row + 0.5) * LINE_PX };
-      appendSvg(node, 'text', place, shorten(text, STEP_CHARS_MAX));
+      appendSvg(node, 'text', place, shortenInMiddle(text));
     }
     node.addEventListener('click', () => onSelect(operation));
     const offset = nodes.length === 2 ? (2 * i - 1) * TWO_WAY_OFFSET_PX : 0;
@@ -80,10 +80,16 @@ export function drawCycle(
       arrow,
       'text',
       { x: (start.x + end.x) / 2, y: (start.y + end.y) / 2 },
-      `${i + 1}. ${edge}`,
+      `${i + 1}.${edge}`,
     );
   }
   return element;
+}
+
+/** The start of a step names its key, and the end of a list is what a proof is about. */
+function shortenInMiddle(text: string): string {
+  const half = STEP_CHARS_MAX / 2;
+  return text.length <= STEP_CHARS_MAX ? text : `${text.slice(0, half)}…${text.slice(1 - half)}`;
 }
 
 /** Where the line from the centre of a node towards another leaves it. */

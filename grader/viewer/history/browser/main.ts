@@ -1,4 +1,5 @@
 /** The script of a history's page: it lays out the frame, and tracks the chosen operation. */
+import { plural } from '../../../results/text.ts';
 import { createElement } from '../../shared/browser/dom.ts';
 import { readEmbedded } from '../../shared/browser/embedded.ts';
 import type { HistoryPageData, Timeline } from '../data.ts';
@@ -49,7 +50,7 @@ function showTimeline(timeline: Timeline): void {
   count.textContent =
     operations.length < operationCount
       ? `${operations.length} of ${operationCount} operations, ${part}`
-      : `all ${operationCount} operations`;
+      : plural(operationCount, 'operation');
   select(
     Math.max(
       0,
@@ -69,19 +70,15 @@ function keyChooser(): (HTMLElement | string)[] {
   return [createElement('label', '', 'Key ', select), omitted];
 }
 
-document.body.classList.add(
-  'viewer',
-  'history-view',
-  data.verdict === 'ok' ? 'passed' : data.verdict,
-);
+document.body.classList.add('viewer', 'history-view');
 document.body.append(
   createElement(
     'header',
-    '',
+    data.verdict === 'ok' ? 'passed' : data.verdict,
     createElement('h1', '', createElement('span', 'verdict', data.verdict), data.title),
-    createElement('span', 'where', `${data.operationCount} operations`),
+    count,
   ),
-  createElement('nav', 'bar', ...keyChooser(), count),
+  createElement('nav', 'bar', ...keyChooser()),
   main,
   panel,
 );

@@ -8,6 +8,7 @@ import type { Claim } from '../../../checkers/claim.ts';
 import { HistoryReader } from '../../../checkers/formats/read.ts';
 import { judgeQuestion } from '../../../checkers/judge.ts';
 import { questionOfFile } from '../../../checkers/question.ts';
+import { accessibilityProblemsIn } from '../../../testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
 import { kvStore, runStore } from '../../../testing/histories/stores.ts';
 import { buildHistoryPage } from '../page.ts';
@@ -81,6 +82,7 @@ describe.skipIf(CHROMIUM === undefined)(
       ]);
       expect(await page.locator('.order circle').count()).toBe(2);
 
+      expect(await accessibilityProblemsIn(page)).toEqual([]);
       await page.keyboard.press('ArrowLeft');
       expect((await texts('.event :is(h2, td)')).join(' ')).toBe(
         'line 5 client p0 outcome ok called line 5 returned line 6 in the order 2 of 2 state before 1 state after 2',
@@ -91,7 +93,7 @@ describe.skipIf(CHROMIUM === undefined)(
 
     test('draws a cycle with the reason for each edge', async () => {
       await open(LONG_FORK, { model: 'list-append', consistency: 'serializable' });
-      expect(await texts('.edge text')).toEqual(['1. rw', '2. wr', '3. rw', '4. wr']);
+      expect(await texts('.edge text')).toEqual(['1.rw', '2.wr', '3.rw', '4.wr']);
       expect(await texts('.edges li')).toEqual(
         Array(4).fill(expect.stringMatching(/^T\d is before T\d \(..\): T\d read/)),
       );

@@ -60,7 +60,7 @@ function markedOf({ operations }: Timeline, onSelect: OnSelect): HTMLElement[] {
 
 function longestOrderOf({ operationCount }: Timeline, { length, lastState }: PageOrder) {
   return [
-    createElement('h2', '', 'Longest legal order'),
+    createElement('h2', '', 'Longest legal order found'),
     createElement(
       'p',
       'longest',
