@@ -78,13 +78,26 @@ function membersOf(definition: unknown): Members {
   for (let from = definition; from && from !== Object.prototype; from = Object.getPrototypeOf(from))
     for (const name of Object.getOwnPropertyNames(from)) {
       const member = Reflect.get(definition, name);
-      members[name] = typeof member === 'function' ? member.bind(definition) : member;
+      members[name] = typeof member === 'function' ? methodOf(definition, name) : member;
     }
   if (members.initial === undefined)
     throw new ModelError('the model has no "initial"; expected its first state, such as 0 or null');
   if ([members.step, members.nextStates].filter((f) => typeof f === 'function').length !== 1)
     throw new ModelError('the model must have one function of "step" and "nextStates"');
   return members;
+}
+
+/** Binds a method, and says whose an error is. The guard of the step says more about that one. */
+function methodOf(definition: object, name: string): (...args: unknown[]) => unknown {
+  const method = Reflect.get(definition, name).bind(definition);
+  if (name === 'step' || name === 'nextStates') return method;
+  return (...args) => {
+    try {
+      return method(...args);
+    } catch (cause) {
+      throw new ModelError(`"${name}" threw for ${quote(args[0])}: ${cause}`, { cause });
+    }
+  };
 }
 
 /** As in `withdraw amount=5 → true`. */

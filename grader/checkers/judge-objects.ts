@@ -34,6 +34,9 @@ export interface ModelClaim<State, Input, Output> extends JudgeOptions, ExplainO
 /** The default step limit grows with the history, so that length alone never makes it undecided. */
 const STEPS_PER_OPERATION = 50;
 
+/** Each step of a search copies the set, so a longer history gets no longest order. */
+const SET_SEARCHED_MAX = 500;
+
 type Judge = <State, Input, Output>(
   history: History<Input, Output>,
   claim: ModelClaim<State, Input, Output> &
@@ -96,7 +99,9 @@ const growOnlySet: Judge = (history, { model, width, showTime }) => {
   const operations = [...new Set<unknown>(result.operations)] as typeof history;
   const explanation = { pattern, sentence: describeSetViolation(result, showTime), picture: [] };
   const culprit = operations[0]!;
-  const longestOrder = () => longestOrderOf(model, partition(model, history).get(key) ?? []);
+  const ofKey = partition(model, history).get(key) ?? [];
+  const longestOrder =
+    ofKey.length <= SET_SEARCHED_MAX ? () => longestOrderOf(model, ofKey) : undefined;
   return violated(
     { type: 'contradiction', key, ...explanation, operations, culprit, longestOrder },
     width,

@@ -27,10 +27,6 @@ export function judgeHistory(
   history: RecordedHistory<Transaction, Transaction>,
   claim: TransactionClaim,
 ): Judgement<TransactionEvidence>;
-export function judgeHistory<State, Input, Output>(
-  history: RecordedHistory<Input, Output>,
-  claim: ObjectClaim<State, Input, Output>,
-): Judgement<ObjectEvidence<Input, Output>>;
 export function judgeHistory(
   history: RecordedHistory,
   claim: NamedClaim,
@@ -39,10 +35,10 @@ export function judgeHistory(
   history: RecordedHistory,
   claim: InvariantClaim,
 ): Judgement<InvariantEvidence>;
-export function judgeHistory(
-  history: RecordedHistory,
-  claim: TransactionClaim,
-): Judgement<TransactionEvidence>;
+export function judgeHistory<State, Input, Output>(
+  history: RecordedHistory<Input, Output>,
+  claim: ObjectClaim<State, Input, Output>,
+): Judgement<ObjectEvidence<Input, Output>>;
 export function judgeHistory(history: RecordedHistory, claim: Claim): Judgement<Evidence> {
   return judgeQuestion(questionOf(history, claim));
 }

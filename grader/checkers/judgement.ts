@@ -35,7 +35,7 @@ export type ObjectEvidence<Input, Output> =
       /** The operation among them whose output cannot be explained. */
       readonly culprit: Operation<Input, Output>;
       readonly picture: readonly string[];
-      /** Searches for the longest legal order of the key's operations. An invariant has none. */
+      /** Searches for the longest legal order of the key's operations. Not for invariants or large sets. */
       readonly longestOrder?: () => History<Input, Output>;
     }
   /** An exhaustive search found no legal order. */

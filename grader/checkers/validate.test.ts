@@ -232,9 +232,15 @@ describe('is refused, with the operation and the field', () => {
     ['a step that returns a boolean', stale, withStep(() => false)],
     ['an async step', stale, withStep(async () => undefined)],
     ['a step that throws', stale, withStep(() => JSON.parse(''))],
+    ['a description that throws', stale, { model: { ...own, describe: () => JSON.parse('') } }],
     ['a key that is an object', stale, { model: { ...own, key: (input: unknown) => input } }],
   ])('%s', (_, history, claim) => {
     expect(outcomeOf(history, claim)).toMatchSnapshot();
+  });
+
+  test('or undecided, if no transaction succeeded', () => {
+    const failed = { ...transaction('a', 1), outcome: 'fail' };
+    expect(checkListAppend([failed] as never).verdict).toBe('undecided');
   });
 
   test('by the functions for one kind of history, too', () => {

@@ -98,7 +98,7 @@ test.each([
     50,
     after('enqueue "a"', 'enqueue "b"', 'dequeue nil → "b"', 'dequeue nil → "a"'),
   ],
-  ['counter', counterStore, 10, after('read nil → 100')],
+  ['counter', counterStore, 30, after('read nil → 100')],
 ] as const)('a %s under load', { tags: ['long'] }, (model, store, clients, wrong) => {
   const text = run(store, { ...LOAD, operations: 10_000, clients });
   expect(judge(text, { model }).summary).toMatch(/^linearizable/);

@@ -1,6 +1,6 @@
 /**
  * Expands Jepsen's `drain`, which dequeues until a queue is empty, into those dequeues. If nothing
- * else runs on the queue meanwhile, they share its time in their order. Otherwise each may take
+ * else begins or ends on the queue meanwhile, they share its time in their order. Otherwise each may take
  * effect at any time during the drain: their true times are unknown, and a guess could blame a
  * correct queue.
  */
@@ -34,7 +34,8 @@ function dequeuesOf(drain: RawOperation, others: readonly RawOperation[]): RawOp
   const values = answered === null ? [] : answered;
   if (!Array.isArray(values))
     throw new HistoryError(line, `the drain returned ${quote(answered)}; expected its elements`);
-  const isAlone = others.every((other) => other.returnAt < callAt || other.callAt > returnAt);
+  const isOutside = (time: number) => time < callAt || time > returnAt;
+  const isAlone = others.every((other) => isOutside(other.callAt) && isOutside(other.returnAt));
   const answers = [...values, null];
   const timeAt = (part: number) => callAt + ((returnAt - callAt) * part) / answers.length;
   return answers.map((value, i) => {

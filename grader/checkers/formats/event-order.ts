@@ -52,7 +52,10 @@ export class EventOrder {
   complete(event: Stamped, notBefore: number): void {
     this.#checkIndex(event);
     const time = numberOf(event.time);
-    if (time < notBefore || time < this.#invoked.value * (1 - LATENESS_MAX)) {
+    if (
+      time < notBefore ||
+      this.#invoked.value - time > LATENESS_MAX * Math.abs(this.#invoked.value)
+    ) {
       const later = this.#completed.value > time ? this.#completed : this.#invoked;
       throw runsBackwards('time', event, later.line);
     }

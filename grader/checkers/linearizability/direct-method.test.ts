@@ -18,7 +18,7 @@ import {
 } from '../models.ts';
 import { checkLinearizability } from './check.ts';
 import type { DirectMethod } from './direct-method.ts';
-import { counterBounds } from './growing-counter.ts';
+import { growingCounter } from './growing-counter.ts';
 import { strategyFor } from './strategy.ts';
 import { uniqueQueue } from './unique-queue.ts';
 import { uniqueWrites } from './unique-writes.ts';
@@ -99,7 +99,8 @@ describe.each([
   });
 
   test('a counter that only grows', () => {
-    expect(compare(counters, counterBounds(0), times).violated).toBeGreaterThan(0.7);
+    const { ok, violated } = compare(counters, growingCounter(counter), times);
+    expect(Math.min(ok, violated)).toBeGreaterThan(0.7);
   });
 });
 

@@ -1,21 +1,25 @@
 /**
- * Counters that only grow. To decide which adds a read has seen is a subset-sum problem, so the
- * search stays, with two aids. Bounds refute most wrong reads at once, and a look-ahead ends each
- * branch whose count has passed a read that is still to come.
+ * Counters that only grow. To decide which adds a read has seen is a subset-sum problem, so no
+ * method is both complete and fast. Bounds refute most wrong reads at once, and `counter-order.ts`
+ * finds an order for most right histories. The rest goes to the search, where a look-ahead ends
+ * each branch whose count has passed a read that is still to come.
  */
-import type { History, Operation } from '../history.ts';
+import type { History } from '../history.ts';
 import { countWhile } from '../lists.ts';
-import type { LookAhead } from '../model.ts';
+import type { LookAhead, Model } from '../model.ts';
 import type { CounterInput } from '../models.ts';
+import {
+  amountOf,
+  type CounterOperation,
+  type CounterOutput,
+  countOf,
+  findCounterOrder,
+  isRead,
+} from './counter-order.ts';
 import type { DirectMethod, Proof } from './direct-method.ts';
+import { isLinearization } from './verify-order.ts';
 
-type CounterOutput = { readonly value: number };
-type CounterOperation = Operation<CounterInput, CounterOutput>;
 type CounterProof = Proof<CounterInput, CounterOutput>;
-
-const amountOf = ({ input }: CounterOperation) => (input.kind === 'add' ? input.by : 0);
-const countOf = ({ output }: CounterOperation) => output?.value ?? 0;
-const isRead = ({ input, outcome }: CounterOperation) => input.kind === 'read' && outcome === 'ok';
 
 /** Fractions are left to the search, as their sum depends on the order of the adds. */
 const onlyGrows = (operations: History<CounterInput, CounterOutput>) =>
@@ -45,36 +49,54 @@ export function growingCounterLookAhead(
   };
 }
 
-/** Finds the first read that is outside of its bounds. It never proves a history right. */
-export function counterBounds(initial: number): DirectMethod<CounterInput, CounterOutput> {
+/** The second is tried if the first finds no order. */
+const BEAM_WIDTHS = [8, 256];
+
+export function growingCounter(
+  model: Model<number, CounterInput, CounterOutput>,
+): DirectMethod<CounterInput, CounterOutput> {
+  const { initial } = model;
   return (operations) => {
     if (!onlyGrows(operations)) return undefined;
-    const adds = operations.filter(({ input }) => input.kind === 'add');
-    const acknowledged = adds.filter(({ outcome }) => outcome === 'ok');
-    const sums = {
-      begun: new RunningSum(adds, ({ callAt }) => callAt),
-      acknowledgedBegun: new RunningSum(acknowledged, ({ callAt }) => callAt),
-      acknowledged: new RunningSum(acknowledged, ({ returnAt }) => returnAt),
-    };
-    const reads = operations.filter(isRead).sort((a, b) => a.returnAt - b.returnAt);
-    /** What a read counted beyond all acknowledged adds that it can have seen. That stays. */
-    const surplusOf = (read: CounterOperation) =>
-      countOf(read) - sums.acknowledgedBegun.upTo(read.returnAt);
-    const highest = runningBest(reads, countOf);
-    const mostSurplus = runningBest(reads, surplusOf);
-    for (const read of reads) {
-      const last = countWhile(reads, ({ returnAt }) => returnAt < read.callAt) - 1;
-      const certain = sums.acknowledged.before(read.callAt);
-      const [higher, ahead] = [highest[last], mostSurplus[last]];
-      const proof =
-        tooHigh(read, initial + sums.begun.upTo(read.returnAt)) ??
-        tooLow(read, initial + certain, sums.acknowledged.lastBefore(read.callAt)) ??
-        (higher && wentBack(read, higher, countOf(higher))) ??
-        (ahead && wentBack(read, ahead, surplusOf(ahead) + certain));
-      if (proof !== undefined) return { verdict: 'violated', proof };
+    const proof = findReadOutOfBounds(operations, initial);
+    if (proof !== undefined) return { verdict: 'violated', proof };
+    for (const beamWidth of BEAM_WIDTHS) {
+      const order = findCounterOrder(operations, { initial, beamWidth });
+      if (order && isLinearization(model, order, operations)) return { verdict: 'ok', order };
     }
     return undefined;
   };
+}
+
+function findReadOutOfBounds(
+  operations: History<CounterInput, CounterOutput>,
+  initial: number,
+): CounterProof | undefined {
+  const adds = operations.filter(({ input }) => input.kind === 'add');
+  const acknowledged = adds.filter(({ outcome }) => outcome === 'ok');
+  const sums = {
+    begun: new RunningSum(adds, ({ callAt }) => callAt),
+    acknowledgedBegun: new RunningSum(acknowledged, ({ callAt }) => callAt),
+    acknowledged: new RunningSum(acknowledged, ({ returnAt }) => returnAt),
+  };
+  const reads = operations.filter(isRead).sort((a, b) => a.returnAt - b.returnAt);
+  /** What a read counted beyond all acknowledged adds that it can have seen. That stays. */
+  const surplusOf = (read: CounterOperation) =>
+    countOf(read) - sums.acknowledgedBegun.upTo(read.returnAt);
+  const highest = runningBest(reads, countOf);
+  const mostSurplus = runningBest(reads, surplusOf);
+  for (const read of reads) {
+    const last = countWhile(reads, ({ returnAt }) => returnAt < read.callAt) - 1;
+    const certain = sums.acknowledged.before(read.callAt);
+    const [higher, ahead] = [highest[last], mostSurplus[last]];
+    const proof =
+      tooHigh(read, initial + sums.begun.upTo(read.returnAt)) ??
+      tooLow(read, initial + certain, sums.acknowledged.lastBefore(read.callAt)) ??
+      (higher && wentBack(read, higher, countOf(higher))) ??
+      (ahead && wentBack(read, ahead, surplusOf(ahead) + certain));
+    if (proof !== undefined) return proof;
+  }
+  return undefined;
 }
 
 function tooHigh(culprit: CounterOperation, most: number): CounterProof | undefined {

@@ -7,7 +7,7 @@ import type { History } from '../history.ts';
 import type { Model } from '../model.ts';
 import { counter, growOnlySet, queue } from '../models.ts';
 import type { DirectMethod } from './direct-method.ts';
-import { counterBounds, growingCounterLookAhead } from './growing-counter.ts';
+import { growingCounter, growingCounterLookAhead } from './growing-counter.ts';
 import { uniqueQueue } from './unique-queue.ts';
 import { uniqueWrites } from './unique-writes.ts';
 
@@ -26,7 +26,11 @@ export function strategyFor(model: Model<unknown, unknown, unknown>): object {
     return { model, direct: uniqueQueue };
   if (step === counter.step && typeof initial === 'number' && Number.isInteger(initial)) {
     const pruning = { ...model, lookAhead: growingCounterLookAhead };
-    return { model: pruning, direct: counterBounds(initial), lookAheadAfterSteps: 0 };
+    return {
+      model: pruning,
+      direct: growingCounter({ ...counter, initial }),
+      lookAheadAfterSteps: 0,
+    };
   }
   return { model, direct: uniqueWrites(model) };
 }

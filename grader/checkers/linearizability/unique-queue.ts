@@ -100,6 +100,9 @@ function linearize(items: readonly Item[], operations: History<QueueInput, Queue
   const frontier = new Frontier(
     operations.filter((operation) => operation.outcome === 'ok' || itemOf.has(operation)),
   );
+  const positions = new Map(operations.map((operation, i) => [operation, i]));
+  const byDequeue = ({ dequeue: a }: Item, { dequeue: b }: Item) =>
+    a && b ? byCall(a, b) || positions.get(a)! - positions.get(b)! : Number(!a) - Number(!b);
   const order: QueueOperation[] = [];
   const queue: Item[] = [];
   let head = 0;
@@ -123,11 +126,6 @@ function linearize(items: readonly Item[], operations: History<QueueInput, Queue
     order.push(next);
   }
   return { order, stuck: frontier.firstToReturn };
-}
-
-function byDequeue({ dequeue: a }: Item, { dequeue: b }: Item): number {
-  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
-  return byCall(a, b);
 }
 
 const isBefore = (a: QueueOperation, b: QueueOperation) => precedes(a, b) && byCall(a, b) < 0;

@@ -9,6 +9,7 @@
 import { byCall, type History, knownOutput, type Operation } from '../history.ts';
 import type { Model } from '../model.ts';
 import type { DirectMethod } from './direct-method.ts';
+import { isLinearization } from './verify-order.ts';
 
 /** A shorter history takes the search only milliseconds. */
 const OPERATIONS_MIN = 500;
@@ -27,7 +28,7 @@ export function uniqueWrites<State, Input, Output>(
 ): DirectMethod<Input, Output> {
   return (operations) => {
     if (operations.length < operationsMin) return undefined;
-    const clusters = clustersOf(model, operations.toSorted(byCall));
+    const clusters = clustersOf(model, operations);
     if (clusters === undefined) return undefined;
     const order: Operation<Input, Output>[] = [];
     const rank = ({ firstReturnAt, lastCallAt }: Cluster<Input, Output>) =>
@@ -63,7 +64,7 @@ function clustersOf<State, Input, Output>(
     if (value === undefined || clusters.has(value)) return undefined;
     clusters.set(value, { operations: [operation], firstReturnAt: returnAt, lastCallAt: callAt });
   }
-  for (const read of reads) {
+  for (const read of reads.sort(byCall)) {
     const cluster = clusters.get(model.needs?.(read.input, read.output));
     if (cluster === undefined) return undefined;
     cluster.operations.push(read);
@@ -71,35 +72,4 @@ function clustersOf<State, Input, Output>(
     cluster.lastCallAt = Math.max(cluster.lastCallAt, read.callAt);
   }
   return [...clusters.values()];
-}
-
-/** Whether the order is legal, and respects real time and the order of each client. */
-function isLinearization<State, Input, Output>(
-  model: Model<State, Input, Output>,
-  order: History<Input, Output>,
-  asRecorded: History<Input, Output>,
-): boolean {
-  let state: State | undefined = model.initial;
-  let lastCallAt = -Infinity;
-  /** The operations so far that were called at `lastCallAt`. */
-  const calledLast: Operation[] = [];
-  let positions: Map<Operation, number> | undefined;
-  const isRecordedBefore = (a: Operation, b: Operation) => {
-    positions ??= new Map(asRecorded.map((operation, i) => [operation, i]));
-    return (byCall(a, b) || positions.get(a)! - positions.get(b)!) < 0;
-  };
-  for (const operation of order) {
-    const { client, callAt, returnAt } = operation;
-    if (returnAt < lastCallAt) return false;
-    const isAfterSuccessor =
-      returnAt === lastCallAt &&
-      calledLast.some((other) => other.client === client && isRecordedBefore(operation, other));
-    if (isAfterSuccessor) return false;
-    if (callAt > lastCallAt) calledLast.length = 0;
-    if (callAt >= lastCallAt) calledLast.push(operation);
-    lastCallAt = Math.max(lastCallAt, callAt);
-    state = model.step(state, operation.input, knownOutput(operation));
-    if (state === undefined) return false;
-  }
-  return true;
 }

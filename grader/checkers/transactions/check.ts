@@ -162,12 +162,15 @@ function check(
   const held = possible.filter(
     (one) => proven.has(one) || levelsImpliedBy(orderFree).includes(one),
   );
-  const verdict = ruledOut.includes(level) ? 'violated' : held.includes(level) ? 'ok' : 'undecided';
+  // Any system could have produced a history without a success, so that must not pass.
+  const hasSuccess = history.some(({ outcome }) => outcome === 'ok');
+  const isHeld = hasSuccess && held.includes(level);
+  const verdict = ruledOut.includes(level) ? 'violated' : isHeld ? 'ok' : 'undecided';
   const examples = openKeys.slice(0, 3).map((k) => formatValue(keys[k]));
   const what = `the order of ${unordered}, such as those to ${examples.join(', ')},`;
   const reason = atLimit.has(level)
     ? { why: `${what} was not found in ${stepsMax} steps`, stepsMax }
-    : { why: `${what} is unknown; ${advice}` };
+    : { why: hasSuccess ? `${what} is unknown; ${advice}` : 'no transaction succeeded' };
   const rank = ({ name }: Anomaly) =>
     Math.min(...weakestForbidding(name).map((one) => LEVELS.indexOf(one)));
   return {

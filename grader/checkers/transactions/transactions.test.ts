@@ -1,13 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { bruteForce, randomHistory, type WriteKind } from '../../testing/histories/brute-force.ts';
+import {
+  bruteForce,
+  randomHistory,
+  tangledHistory,
+  type WriteKind,
+} from '../../testing/histories/brute-force.ts';
 import { checkListAppend, checkRwRegister } from './check.ts';
 import { type Level, levelsImpliedBy } from './levels.ts';
 
 const HISTORIES = Number(process.env.HISTORIES ?? 3000);
 
 /** Returns "level verdict" for each level. Throws if brute force disagrees with the checker. */
-function compare(seed: number, write: WriteKind): string[] {
-  const history = randomHistory(seed, write);
+function compare(seed: number, write: WriteKind, history = randomHistory(seed, write)): string[] {
   const check = write === 'append' ? checkListAppend : checkRwRegister;
   const { ruledOut, holds, anomalies } = check(history);
   return Object.entries(bruteForce(history, write)).map(([name, legal]) => {
@@ -37,4 +41,16 @@ describe.each(['append', 'w'] as const)('random histories of %s', (write) => {
       expect(share(`${level} violated`)).toBeGreaterThan(0.1);
     }
   });
+});
+
+test('tangles of blind writes have the verdicts of trying all runs', {
+  tags: ['long'],
+  timeout: 0,
+}, () => {
+  const outcomes = new Set<string>();
+  for (let seed = 1; seed <= HISTORIES / 10; seed++)
+    for (const outcome of compare(seed, 'w', tangledHistory(seed))) outcomes.add(outcome);
+  // Each of the seven levels is sometimes ok and sometimes violated, and never undecided.
+  expect([...outcomes].filter((outcome) => !outcome.endsWith('undecided'))).toHaveLength(14);
+  expect(outcomes.size).toBe(14);
 });

@@ -147,6 +147,29 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
   return history;
 }
 
+/**
+ * Seven transactions that write blindly and read arbitrary older values. Their dependencies have no
+ * cycle of their own, so the verdict depends on a search for the version order.
+ */
+export function tangledHistory(seed: number): TransactionHistory {
+  const { randomInt, chance } = randomSource(seed);
+  const written = new Map<string, number[]>();
+  const history = Array.from({ length: 7 }, (_, t): TransactionHistory[number] => {
+    const output = ['x', 'y', 'z'].flatMap((key): MicroOperation[] => {
+      const values = written.get(key) ?? [];
+      if (chance(0.2)) return [];
+      if (values.length > 0 && chance(0.55))
+        return [['r', key, values[Math.max(0, values.length - 1 - randomInt(3))]]];
+      written.set(key, [...values, t + 1]);
+      return [['w', key, t + 1]];
+    });
+    // Return times are no guide to the order.
+    const [callAt, returnAt] = [t - randomInt(8), t + randomInt(8)];
+    return { client: `c${t}`, input: output, output, outcome: 'ok', callAt, returnAt };
+  });
+  return history.sort((a, b) => a.callAt - b.callAt);
+}
+
 function withWrites(store: State, own: State): Map<Scalar, unknown[]> {
   const next = new Map<Scalar, unknown[]>();
   for (const [key, versions] of store) next.set(key, [...versions]);

@@ -1,0 +1,204 @@
+/**
+ * Builds a linearization of a counter that only grows. Its reads are ordered by their values, so
+ * all that is open is which adds make up each difference. A sweep over the reads keeps the few best
+ * answers so far (beam search): those that have used up the adds that must take effect soonest, and
+ * have saved the ones without an answer. Unlike a depth-first search it never retries a choice, so
+ * timeouts cost it little. If it fails, that proves nothing.
+ */
+import { byCall, type History, type Operation } from '../history.ts';
+import { addTo } from '../lists.ts';
+import type { CounterInput } from '../models.ts';
+
+export type CounterOutput = { readonly value: number };
+export type CounterOperation = Operation<CounterInput, CounterOutput>;
+
+export const amountOf = ({ input }: CounterOperation) => (input.kind === 'add' ? input.by : 0);
+export const countOf = ({ output }: CounterOperation) => output?.value ?? 0;
+export const isRead = ({ input, outcome }: CounterOperation) =>
+  input.kind === 'read' && outcome === 'ok';
+
+/** How many sets of adds are considered after one prefix, and in all for each operation. */
+const CHOICES_PER_PREFIX = 2000;
+const CHOICES_PER_OPERATION = 1000;
+
+/** The reads of one value. */
+interface Level {
+  readonly reads: readonly CounterOperation[];
+  /** The first return among these and all higher reads. An add that they see was called by then. */
+  readonly deadline: number;
+}
+
+/** An order up to the reads of some level. */
+interface Prefix {
+  readonly previous?: Prefix;
+  /** The adds that it has beyond `previous`, then the reads of its level. */
+  readonly operations: readonly CounterOperation[];
+  /** The acknowledged adds that were called by the deadline and are left, in return order. */
+  readonly pending: readonly CounterOperation[];
+  /** For each amount, how many adds without an answer it has used: the first ones. */
+  readonly spent: ReadonlyMap<number, number>;
+}
+
+interface Gap {
+  readonly level: Level;
+  /** What the adds before the level must sum to. */
+  readonly difference: number;
+  /** The acknowledged adds that were called since the last deadline. */
+  readonly arrivals: readonly CounterOperation[];
+  /** amount → the adds without an answer that were called by the deadline, in call order */
+  readonly indeterminate: ReadonlyMap<number, readonly CounterOperation[]>;
+}
+
+/** Acknowledged adds for a gap. Adds without an answer must make up what is missing. */
+interface Choice {
+  readonly previous: Prefix;
+  /** The acknowledged adds that there were to choose from. */
+  readonly offered: readonly CounterOperation[];
+  readonly chosen: readonly CounterOperation[];
+  readonly missing: number;
+  /** The first return among the adds that are passed over. All in the gap must begin by then. */
+  readonly limit: number;
+  /** The sum of the amounts that stay pending, and that sum weighted by their returns. */
+  readonly left: number;
+  readonly slack: number;
+}
+
+/** The result has yet to be verified: it may order equal times against a client. */
+export function findCounterOrder(
+  operations: History<CounterInput, CounterOutput>,
+  { initial, beamWidth }: { readonly initial: number; readonly beamWidth: number },
+): History<CounterInput, CounterOutput> | undefined {
+  const adds = operations.filter((operation) => amountOf(operation) > 0).sort(byCall);
+  const indeterminate = new Map<number, CounterOperation[]>();
+  let beam: Prefix[] = [{ operations: [], pending: [], spent: new Map() }];
+  let [count, called] = [initial, 0];
+  let choicesLeft = CHOICES_PER_OPERATION * operations.length;
+  for (const level of levelsOf(operations)) {
+    const arrivals: CounterOperation[] = [];
+    for (; called < adds.length && adds[called]!.callAt <= level.deadline; called++) {
+      const add = adds[called]!;
+      if (add.outcome === 'ok') arrivals.push(add);
+      else addTo(indeterminate, amountOf(add), add);
+    }
+    const gap = { level, difference: countOf(level.reads[0]!) - count, arrivals, indeterminate };
+    const choices = beam.flatMap((prefix) => choicesAfter(prefix, gap));
+    beam = bestOf(choices, gap, beamWidth);
+    choicesLeft -= choices.length;
+    if (beam.length === 0 || choicesLeft < 0) return undefined;
+    count += gap.difference;
+  }
+  const parts: (readonly CounterOperation[])[] = [];
+  for (let prefix = beam[0]; prefix; prefix = prefix.previous) parts.push(prefix.operations);
+  const unseen = [...beam[0]!.pending, ...adds.slice(called)].filter(
+    ({ outcome }) => outcome === 'ok',
+  );
+  return withAddsOfZero([...parts.reverse().flat(), ...unseen.sort(byCall)], operations);
+}
+
+function levelsOf(operations: History<CounterInput, CounterOutput>): Level[] {
+  const byCount = new Map<number, CounterOperation[]>();
+  for (const read of operations.filter(isRead).sort(byCall)) addTo(byCount, countOf(read), read);
+  let deadline = Number.POSITIVE_INFINITY;
+  const fromHighest = [...byCount]
+    .sort(([a], [b]) => b - a)
+    .map(([, reads]) => {
+      deadline = reads.reduce((first, { returnAt }) => Math.min(first, returnAt), deadline);
+      return { reads, deadline };
+    });
+  return fromHighest.reverse();
+}
+
+/** Of several adds with the same amount, only those that return first are chosen. */
+function choicesAfter(previous: Prefix, { level, difference, arrivals }: Gap): Choice[] {
+  const offered = [...previous.pending, ...arrivals].sort((a, b) => a.returnAt - b.returnAt);
+  const choices: Choice[] = [];
+  const taking = (choice: Choice, add: CounterOperation, limit: number): Choice => ({
+    ...choice,
+    chosen: [...choice.chosen, add],
+    missing: choice.missing - amountOf(add),
+    limit,
+    left: choice.left - amountOf(add),
+    slack: choice.slack - amountOf(add) * add.returnAt,
+  });
+  const extend = (choice: Choice, from: number, passedAmounts: readonly number[]) => {
+    choices.push({ ...choice, limit: Math.min(choice.limit, offered[from]?.returnAt ?? Infinity) });
+    let [{ limit }, passed] = [choice, passedAmounts];
+    for (let i = from; i < offered.length && choices.length < CHOICES_PER_PREFIX; i++) {
+      const [add, amount] = [offered[i]!, amountOf(offered[i]!)];
+      if (amount <= choice.missing && add.callAt <= limit && !passed.includes(amount)) {
+        extend(taking(choice, add, limit), i + 1, passed);
+        passed = [...passed, amount];
+      }
+      limit = Math.min(limit, add.returnAt);
+    }
+  };
+  // The adds that returned before a read of this level was called leave no choice.
+  const chosen = offered.filter(({ returnAt }) => returnAt < level.reads.at(-1)!.callAt);
+  const free = offered.slice(chosen.length);
+  const missing = difference - sumOf(chosen, amountOf);
+  const [left, slack] = [sumOf(free, amountOf), sumOf(free, (add) => amountOf(add) * add.returnAt)];
+  if (missing >= 0)
+    extend({ previous, offered, chosen, missing, limit: Infinity, left, slack }, chosen.length, []);
+  return choices;
+}
+
+const sumOf = (adds: readonly CounterOperation[], of: (add: CounterOperation) => number) =>
+  adds.reduce((sum, add) => sum + of(add), 0);
+
+/** The less stays pending, and the later that must take effect, the better. */
+function bestOf(choices: Choice[], gap: Gap, count: number): Prefix[] {
+  const byPending = new Map<string, Prefix>();
+  for (const choice of choices.sort((a, b) => a.left - b.left || b.slack - a.slack)) {
+    if (byPending.size === count) break;
+    const rest = fillWithIndeterminate(choice, gap);
+    if (rest === undefined) continue;
+    const { previous, offered, chosen } = choice;
+    const isChosen = new Set(chosen);
+    const pending = offered.filter((add) => !isChosen.has(add));
+    const key = pending.map((add) => `${amountOf(add)} ${add.returnAt}`).join();
+    if (byPending.has(key)) continue;
+    const operations = [...[...chosen, ...rest.adds].sort(byCall), ...gap.level.reads];
+    byPending.set(key, { previous, operations, pending, spent: rest.spent });
+  }
+  return [...byPending.values()];
+}
+
+/** Makes up what is missing with few adds: one, or two, after as many large ones as that takes. */
+function fillWithIndeterminate({ previous, missing, limit }: Choice, { indeterminate }: Gap) {
+  let { spent } = previous;
+  const adds: CounterOperation[] = [];
+  const nextOf = (amount: number, after = 0) => {
+    const add = indeterminate.get(amount)?.[(spent.get(amount) ?? 0) + after];
+    return add !== undefined && add.callAt <= limit ? add : undefined;
+  };
+  for (let rest = missing; rest > 0; ) {
+    const usable = [...indeterminate.keys()].filter((one) => one <= rest && nextOf(one));
+    const amount =
+      usable.find((one) => one === rest) ??
+      usable.find((one) => nextOf(rest - one, rest === 2 * one ? 1 : 0)) ??
+      usable.reduce((largest, one) => Math.max(largest, one), 0);
+    if (amount === 0) return undefined;
+    adds.push(nextOf(amount)!);
+    spent = new Map(spent).set(amount, (spent.get(amount) ?? 0) + 1);
+    rest -= amount;
+  }
+  return { adds, spent };
+}
+
+/** An add of 0 changes nothing, so it takes effect as soon as it is called. */
+function withAddsOfZero(
+  order: readonly CounterOperation[],
+  operations: History<CounterInput, CounterOutput>,
+): CounterOperation[] {
+  let now = Number.NEGATIVE_INFINITY;
+  const timed = order.map((operation) => {
+    now = Math.max(now, operation.callAt);
+    return { operation, at: now };
+  });
+  for (const operation of operations) {
+    const { input, outcome, callAt } = operation;
+    if (input.kind === 'add' && input.by === 0 && outcome === 'ok')
+      timed.push({ operation, at: callAt });
+  }
+  return timed.sort((a, b) => a.at - b.at).map(({ operation }) => operation);
+}
