@@ -135,9 +135,24 @@ describe('lab site', LONG, () => {
       await page.locator('.cm-lintRange-error', { hasText: 'chrage' }).waitFor();
     });
 
+    test('the editor says what the error is, and has no trap or finding of axe', async () => {
+      await sees(/^Line \d+: .*chrage/);
+      await page.keyboard.press('Escape');
+      await page.keyboard.press('Tab');
+      expect(await page.locator(':focus').textContent()).toBe('Download');
+      const heightOf = async () => (await page.locator('.code-pane').boundingBox())?.height ?? 0;
+      const before = await heightOf();
+      await page.getByRole('separator', { name: 'Height of the editor' }).press('ArrowDown');
+      await expect.poll(heightOf, { timeout: WAIT_MS }).toBeGreaterThan(before);
+      expect(await accessibilityProblemsIn(page)).toEqual([]);
+    });
+
     test('an endless loop is named by its line, and the page goes on', async () => {
       await save('payments.ts', payments.replace('return await shop', 'void key; // '));
       await sees(/did not return, and was at payments\.ts:8:/);
+      await button('ledger.ts').click();
+      await page.getByRole('button', { name: /^payments\.ts:8:/ }).click();
+      await page.waitForSelector('.cm-focused .cm-activeLineGutter:text-is("8")');
     });
 
     test('a failure is shown as a run', async () => {

@@ -2,7 +2,7 @@
 import { indentWithTab } from '@codemirror/commands';
 import { javascript } from '@codemirror/lang-javascript';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
-import { linter, lintGutter } from '@codemirror/lint';
+import { forEachDiagnostic, linter, lintGutter } from '@codemirror/lint';
 import { EditorState } from '@codemirror/state';
 import { EditorView, keymap } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
@@ -19,6 +19,8 @@ const COLOURS = HighlightStyle.define([
 export interface FileListeners {
   readonly onChange: (text: string) => void;
   readonly onSave: () => void;
+  /** Gets the type error to mention after each update; '' if there is none. */
+  readonly onProblem: (text: string) => void;
   readonly typeErrors: () => Promise<readonly TypeProblem[]>;
 }
 
@@ -47,6 +49,7 @@ export function editorStateOf({ name, text, isGiven }: WorkFile, on: FileListene
       basicSetup,
       // Escape and then Tab leaves the editor.
       keymap.of([indentWithTab]),
+      EditorView.lineWrapping,
       syntaxHighlighting(COLOURS),
       isTypeScript ? javascript({ typescript: true }) : [],
       isTypeScript && !isGiven ? [typeErrors, lintGutter()] : [],
@@ -54,9 +57,22 @@ export function editorStateOf({ name, text, isGiven }: WorkFile, on: FileListene
       EditorView.contentAttributes.of({ 'aria-label': name, tabindex: '0' }),
       EditorView.updateListener.of(({ docChanged, state }) => {
         if (docChanged) on.onChange(state.doc.toString());
+        on.onProblem(describeProblem(state));
       }),
     ],
   });
+}
+
+/** The error in the line of the cursor, or else the first. A tooltip would need a pointer. */
+function describeProblem(state: EditorState): string {
+  const problems: { line: number; message: string }[] = [];
+  forEachDiagnostic(state, ({ message }, from) => {
+    problems.push({ line: state.doc.lineAt(from).number, message });
+  });
+  const cursorLine = state.doc.lineAt(state.selection.main.head).number;
+  const problem = problems.find(({ line }) => line === cursorLine) ?? problems[0];
+  const more = problems.length > 1 ? ` (and ${problems.length - 1} more; F8 goes to the next)` : '';
+  return problem === undefined ? '' : `Line ${problem.line}: ${problem.message}${more}`;
 }
 
 export function showLine(view: EditorView, number: number): void {

@@ -27,6 +27,7 @@ export function editorFor(store: WorkFiles): ComponentType<EditorProps> {
       await store.reset(slug);
       setResetCount(resetCount + 1);
       props.onEdit();
+      props.onSave();
     };
     return (
       <Loaded from={loading}>
@@ -49,6 +50,7 @@ function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProp
   const sorted = files.toSorted((a, b) => rankOf(a) - rankOf(b));
   const [current, setCurrent] = useState(sorted[0]);
   const [writeError, setWriteError] = useState<string>();
+  const [problem, setProblem] = useState('');
   const [perform, actionError] = useAction();
   const parent = useRef<HTMLDivElement>(null);
   const view = useMemo(() => new EditorView(), []);
@@ -66,10 +68,13 @@ function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProp
     onEdit();
   };
   const save = () => void written.current.then(onSave);
+  const afterWrites = (action: () => Promise<void>) => () =>
+    perform(() => written.current.then(action));
   const stateOf = (file: WorkFile) =>
     editorStateOf(file, {
       onChange: (text) => write(file.name, text),
       onSave: save,
+      onProblem: setProblem,
       typeErrors: () => written.current.then(() => store.typeErrors(lab.slug, file.name)),
     });
 
@@ -98,42 +103,38 @@ function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProp
 
   return (
     <div class="editor">
-      <div class="editor-files">
-        <div class="file-tabs">
-          {sorted.map((file) => (
-            <button
-              key={file.name}
-              type="button"
-              aria-pressed={file === current}
-              onClick={() => setCurrent(file)}
-            >
-              {file.name}
-            </button>
-          ))}
-        </div>
-        <button
-          type="button"
-          class="button quiet"
-          onClick={() => perform(() => written.current.then(() => store.download()))}
-        >
-          Download
-        </button>
-        <button
-          type="button"
-          class="button quiet"
-          onClick={() => perform(() => written.current.then(reset))}
-        >
-          Reset
-        </button>
+      <div class="file-tabs">
+        {sorted.map((file) => (
+          <button
+            key={file.name}
+            type="button"
+            aria-pressed={file === current}
+            onClick={() => setCurrent(file)}
+          >
+            {file.name}
+          </button>
+        ))}
       </div>
       <ErrorNotice message={writeError ?? actionError} />
       <div ref={parent} class="editor-text" />
-      <p class="editor-help">
-        {current?.isGiven ? 'This file is given, and cannot be edited.' : 'Saved as you type.'}
-        <span>
-          <kbd>{MODIFIER} S</kbd> tests · <kbd>Esc</kbd> <kbd>Tab</kbd> leaves the editor
-        </span>
+      <p class="editor-problem" role="status">
+        {problem}
       </p>
+      <div class="editor-footer">
+        <p>
+          {current?.isGiven ? 'Given: it cannot be edited' : 'Saved as you type'}
+          <span>
+            {' · '}
+            <kbd>{MODIFIER} S</kbd> tests · <kbd>Esc</kbd> <kbd>Tab</kbd> leaves
+          </span>
+        </p>
+        <button type="button" class="button quiet" onClick={afterWrites(() => store.download())}>
+          Download
+        </button>
+        <button type="button" class="button quiet" onClick={afterWrites(reset)}>
+          Reset
+        </button>
+      </div>
     </div>
   );
 }

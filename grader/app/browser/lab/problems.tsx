@@ -1,39 +1,22 @@
 /** What is wrong with a submission before any scenario runs. */
 import type { BuildProblem } from '../../../results/report.ts';
 import { plural } from '../../../results/text.ts';
-import type { SourceLocation } from '../context.ts';
+import { LocatedText } from './located-text.tsx';
 
-interface BuildProblemsProps {
-  readonly problems: readonly BuildProblem[];
-  /** Shows a place in the editor, if there is one. */
-  readonly onLocate?: ((location: SourceLocation) => void) | undefined;
-}
-
-export function BuildProblems({ problems, onLocate }: BuildProblemsProps) {
+export function BuildProblems({ problems }: { readonly problems: readonly BuildProblem[] }) {
   return (
     <div class="notice error problems" role="alert">
       <strong>The code does not build</strong>
-      {problems.map(({ where, text, line, advice }) => {
-        const [, file, number] = /^([^:]+):(\d+)/.exec(where) ?? [];
-        return (
-          <div key={where + text}>
-            {onLocate && file ? (
-              <button
-                type="button"
-                class="text-button"
-                onClick={() => onLocate({ file, line: Number(number) })}
-              >
-                <code>{where}</code>
-              </button>
-            ) : (
-              where && <code>{where}</code>
-            )}{' '}
-            {text}
-            {line?.trim() && <pre>{line.trim()}</pre>}
-            {advice && <p>{advice}</p>}
-          </div>
-        );
-      })}
+      {problems.map(({ where, text, line, advice }) => (
+        <div key={where + text}>
+          <code>
+            <LocatedText text={where} />
+          </code>{' '}
+          {text}
+          {line?.trim() && <pre>{line.trim()}</pre>}
+          {advice && <p>{advice}</p>}
+        </div>
+      ))}
     </div>
   );
 }

@@ -1,10 +1,10 @@
 /** The pane beside the handout: the points, the button that tests, and scenarios or questions. */
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { plural } from '../../../results/text.ts';
 import type { LabContent, LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
-import { type SourceLocation, useApp } from '../context.ts';
+import { useApp } from '../context.ts';
 import { ErrorNotice, messageOf } from '../loading.tsx';
 import { Mark, Meter } from '../marks.tsx';
 import { nextStepOf } from '../steps.ts';
@@ -21,10 +21,9 @@ interface ResultsProps {
   readonly content: LabContent;
   readonly session: LabSession;
   readonly isConnected: boolean;
-  readonly onLocate: ((location: SourceLocation) => void) | undefined;
 }
 
-export function Results({ lab, content, session, isConnected, onLocate }: ResultsProps) {
+export function Results({ lab, content, session, isConnected }: ResultsProps) {
   const { backend } = useApp();
   const [tab, setTab] = useState<(typeof TABS)[number]>('Scenarios');
   const questions = lab.hasQuestions ? backend.questions : undefined;
@@ -36,6 +35,14 @@ export function Results({ lab, content, session, isConnected, onLocate }: Result
     : activity.kind === 'error'
       ? messageOf(activity.error)
       : undefined;
+  // Notices stand above the scenarios, among which the reader may be far down.
+  const body = useRef<HTMLDivElement>(null);
+  const hasNotice = problems.length > 0 || error !== undefined;
+  const isFinished =
+    outcome?.report.verdict === 'passed' && session.wholeReport.value?.verdict === 'passed';
+  useEffect(() => {
+    if (hasNotice || isFinished || tab === 'Questions') body.current?.scrollTo(0, 0);
+  }, [hasNotice, isFinished, tab]);
   return (
     <>
       <Toolbar lab={lab} session={session}>
@@ -54,15 +61,15 @@ export function Results({ lab, content, session, isConnected, onLocate }: Result
           </div>
         )}
       </Toolbar>
-      <div class="results-body">
+      <div ref={body} class="results-body">
         <ErrorNotice message={error} />
         <Clusters lab={lab} />
         {problems.length > 0 ? (
-          <BuildProblems problems={problems} onLocate={onLocate} />
+          <BuildProblems problems={problems} />
         ) : (
           <TypeErrors errors={outcome?.typeErrors ?? []} />
         )}
-        <Finished lab={lab} session={session} />
+        {isFinished && <Finished lab={lab} />}
         {questions && tab === 'Questions' ? (
           <Questions lab={lab} service={questions} session={session} />
         ) : (
@@ -136,11 +143,8 @@ function describeActivity(activity: Activity): string | undefined {
   return undefined;
 }
 
-function Finished({ lab, session }: SessionProps) {
+function Finished({ lab }: Pick<ResultsProps, 'lab'>) {
   const { course, progress } = useApp();
-  const isPassed = (report?: { readonly verdict: string }) => report?.verdict === 'passed';
-  if (!isPassed(session.wholeReport.value) || !isPassed(session.lastOutcome.value?.report))
-    return null;
   const next = nextStepOf(course, progress.value, lab.slug)?.lab;
   return (
     <p class="notice success">

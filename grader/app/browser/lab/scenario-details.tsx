@@ -12,6 +12,7 @@ import { hrefOf } from '../../routes.ts';
 import { useApp } from '../context.ts';
 import { Embedded } from '../embedded.tsx';
 import { useHints } from './hints.tsx';
+import { LocatedText } from './located-text.tsx';
 import type { LabSession } from './session.ts';
 
 interface DetailsProps {
@@ -37,8 +38,16 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
           <strong>{name}</strong> {demand.join(': ')}
         </p>
       )}
-      {finding && <p class="keeps-lines">{finding.evidence}</p>}
-      {stubs?.scenario === id && <p class="notice warning keeps-lines">{stubs.text}</p>}
+      {finding && (
+        <p class="keeps-lines">
+          <LocatedText text={finding.evidence} />
+        </p>
+      )}
+      {stubs?.scenario === id && (
+        <p class="notice warning keeps-lines">
+          <LocatedText text={stubs.text} />
+        </p>
+      )}
       {firstBad?.verdict === 'undecided' && (
         <p class="notice warning keeps-lines">
           Undecided: {firstBad.undecided}. That is no fault of your code, and is not scored as

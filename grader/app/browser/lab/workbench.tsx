@@ -2,7 +2,7 @@
  * The handout of a lab beside the state of its scenarios, and the editor if there is one. A narrow
  * window shows one of them at a time.
  */
-import { useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { CONTENT_PATHS, type LabContent, type LabSummary } from '../../course.ts';
 import { hrefOf, type Route } from '../../routes.ts';
 import { type EditorProps, type SourceLocation, useApp } from '../context.ts';
@@ -10,8 +10,10 @@ import { ErrorNotice, fetchContent, Loaded, useAction, useLoading } from '../loa
 import { Prose } from '../prose.tsx';
 import { ScrollPane } from '../scroll-pane.tsx';
 import { Clusters } from './clusters.tsx';
+import { LocateContext } from './located-text.tsx';
 import { Results } from './results.tsx';
 import type { LabSession } from './session.ts';
+import { Splitter } from './splitter.tsx';
 
 type Pane = 'Handout' | 'Code' | 'Results';
 
@@ -50,11 +52,25 @@ export function Workbench(props: WorkbenchProps) {
       element.current?.querySelector<HTMLElement>('.handout + section')?.focus(),
     );
   };
+  // A browser would offer to save the page, when the focus happens to be outside the editor.
+  useEffect(() => {
+    if (!hasEditor || route === undefined) return;
+    const onKey = (event: KeyboardEvent) => {
+      if (event.key !== 's' || !(event.ctrlKey || event.metaKey) || event.defaultPrevented) return;
+      event.preventDefault();
+      onSave();
+    };
+    addEventListener('keydown', onKey);
+    return () => removeEventListener('keydown', onKey);
+  }, [route]);
+  const [handoutPercent, setHandoutPercent] = useState(hasEditor ? 42 : 54);
+  const [codePercent, setCodePercent] = useState(55);
   const layout = hasEditor ? 'editing' : isRunnable ? 'testing' : 'reading';
   return (
     <div
       ref={element}
       class="page workbench"
+      style={{ '--handout-size': `${handoutPercent}%`, '--code-size': `${codePercent}%` }}
       data-layout={layout}
       data-pane={pane}
       inert={route === undefined}
@@ -94,15 +110,29 @@ export function Workbench(props: WorkbenchProps) {
       {isRunnable && (
         <section class="results-pane" aria-label="Results" tabIndex={-1}>
           {isStarted && content.status === 'loaded' && (
-            <Results
-              {...{ lab, session, isConnected }}
-              content={content.value}
-              onLocate={hasEditor ? onLocate : undefined}
-            />
+            <LocateContext.Provider value={hasEditor ? onLocate : undefined}>
+              <Results {...{ lab, session, isConnected }} content={content.value} />
+            </LocateContext.Provider>
           )}
           {!isStarted &&
             (hasEditor ? <ErrorNotice message={props.startError} /> : <Start lab={lab} />)}
         </section>
+      )}
+      {isRunnable && (
+        <Splitter
+          label="Width of the handout"
+          orientation="vertical"
+          percent={handoutPercent}
+          onMove={setHandoutPercent}
+        />
+      )}
+      {hasEditor && (
+        <Splitter
+          label="Height of the editor"
+          orientation="horizontal"
+          percent={codePercent}
+          onMove={setCodePercent}
+        />
       )}
     </div>
   );
