@@ -86,9 +86,11 @@ function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEv
  * A send shows the message body. Its delivery and state changes need no text: the viewer derives
  * it.
  */
-function textOf({ kind, facts, text }: TraceLine): string {
+function textOf(line: TraceLine): string {
+  // Reading `line.text` formats it, which most events do not need.
+  const { kind, facts } = line;
   if (kind === 'change' || (facts.wire !== undefined && kind !== 'send')) return '';
-  return shorten(facts.wire === undefined ? text : sanitize(formatBrief(facts.wire.body)));
+  return shorten(facts.wire === undefined ? line.text : sanitize(formatBrief(facts.wire.body)));
 }
 
 const envelopeOf = ({ from, to, kind, method }: NonNullable<TraceEvent['wire']>) => {
