@@ -57,7 +57,10 @@ export const command = defineCommand({
         return await steerAtPrompt(ui, {
           lab: lab.slug,
           script,
-          play: (each) => programs.use(choice, ({ session, labs }) => steer(session, each, labs)),
+          async play(each) {
+            const { session, labs } = await programs.open(choice);
+            return steer(session, each, labs);
+          },
           save: (each) => saveScenario(root, lab, each),
           input: process.stdin,
         });

@@ -3,12 +3,16 @@
  * working directory, and so its workspace.
  */
 import type { Built, RunChoice } from '../../grader/app/backend.ts';
+import { playForPage } from '../../grader/app/steering.ts';
 import { explain } from '../../grader/grading/replay.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
+import type { SteeringScript } from '../../grader/lab/steering-script.ts';
 import { serveProcessJobs } from '../../grader/os/worker-process.ts';
 import { runPageData } from '../../grader/viewer/run/convert.ts';
 import { chooseRun } from '../runs/choose-run.ts';
 import { pageOptionsOf } from '../runs/page.ts';
+import { ProgramCache, type ProgramChoice } from '../steering/program.ts';
+import { type StartChoice, startIn } from '../steering/start.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab, rememberedReferences } from '../workspace/select.ts';
 import { findWorkspace, startedFolder } from '../workspace/workspace.ts';
@@ -21,14 +25,27 @@ export type ReplayJob =
       readonly run: RunChoice;
       readonly command: string;
     }
-  | { readonly type: 'sheet'; readonly lab: string };
+  | { readonly type: 'sheet'; readonly lab: string }
+  | { readonly type: 'steeringStart'; readonly choice: StartChoice }
+  | {
+      readonly type: 'steeringFrame';
+      readonly choice: ProgramChoice;
+      readonly script: SteeringScript;
+    };
 
 /** An error loses its class between processes, so one that is the student's is sent as a result. */
 export type ReplayResult<Value> =
   | Built<Value>
   | { readonly kind: 'refused'; readonly message: string };
 
+const steered = new ProgramCache(findWorkspace());
+
 async function perform(job: ReplayJob): Promise<unknown> {
+  if (job.type === 'steeringStart') return startIn(findWorkspace(), steered, job.choice);
+  if (job.type === 'steeringFrame') {
+    const { session, labs } = await steered.open(job.choice);
+    return playForPage(session, job.script, labs);
+  }
   if (job.type === 'page') {
     const { scenario, seed, isShrunk } = job.run;
     const run = await chooseRun(job.lab, scenario, { seed, shrunk: isShrunk });

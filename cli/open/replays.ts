@@ -4,10 +4,12 @@
  */
 import { join } from 'node:path';
 import type { Built } from '../../grader/app/backend.ts';
+import type { SteeringFrame } from '../../grader/app/steering.ts';
 import { BYTES_PER_MB } from '../../grader/os/limits.ts';
 import { OUT_OF_MEMORY, WorkerProcess } from '../../grader/os/worker-process.ts';
 import type { QuestionSheet } from '../../grader/questions/sheet.ts';
 import { SIMULATION_FLAGS } from '../../grader/realm/flags.ts';
+import type { SteeringStart } from '../../grader/steering/start.ts';
 import type { RunPageData } from '../../grader/viewer/run/data.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { ROOT } from '../workspace/root.ts';
@@ -18,7 +20,20 @@ const MEMORY_MB_MAX = 2048;
 interface Values {
   readonly page: RunPageData;
   readonly sheet: QuestionSheet;
+  readonly steeringStart: SteeringStart;
+  readonly steeringFrame: SteeringFrame;
 }
+
+export type Replayer = WorkerProcess<ReplayJob, ReplayResult<unknown>>;
+
+/** The process starts with its first job, and again after it was lost. */
+export const createReplayer = (): Replayer =>
+  new WorkerProcess({
+    file: join(ROOT, 'dist', 'cli', 'open', 'replayer.js'),
+    execArgv: [`--max-old-space-size=${MEMORY_MB_MAX}`, ...SIMULATION_FLAGS],
+    rssBytesMax: MEMORY_MB_MAX * BYTES_PER_MB,
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+  });
 
 /** Ends the process when `signal` aborts. @throws {UsageError} for a job that cannot be done */
 export async function replayApart<Job extends ReplayJob>(
@@ -26,17 +41,20 @@ export async function replayApart<Job extends ReplayJob>(
   signal: AbortSignal,
 ): Promise<Built<Values[Job['type']]>> {
   signal.throwIfAborted();
-  const worker = new WorkerProcess<Job, ReplayResult<Values[Job['type']]>>({
-    file: join(ROOT, 'dist', 'cli', 'open', 'replayer.js'),
-    execArgv: [`--max-old-space-size=${MEMORY_MB_MAX}`, ...SIMULATION_FLAGS],
-    rssBytesMax: MEMORY_MB_MAX * BYTES_PER_MB,
-    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-  });
+  const worker = createReplayer();
   const kill = () => worker.kill();
   signal.addEventListener('abort', kill);
+  return replayOn(worker, job).finally(kill);
+}
+
+/** Leaves the process running, and warm. @throws {UsageError} for a job that cannot be done */
+export async function replayOn<Job extends ReplayJob>(
+  worker: Replayer,
+  job: Job,
+): Promise<Built<Values[Job['type']]>> {
+  const kill = () => worker.kill();
   process.once('exit', kill);
   const outcome = await worker.run(job);
-  kill();
   process.off('exit', kill);
   if (outcome.type === 'error') throw new Error(outcome.stack);
   if (outcome.type === 'lost') {
@@ -50,5 +68,6 @@ export async function replayApart<Job extends ReplayJob>(
     });
   }
   if (outcome.result.kind === 'refused') throw new UsageError(outcome.result.message);
-  return outcome.result;
+  // The process answers each type of job with its type of value.
+  return outcome.result as Built<Values[Job['type']]>;
 }

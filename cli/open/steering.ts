@@ -1,15 +1,13 @@
-/** The routes behind `SteeringBackend`. */
+/** The routes behind `SteeringBackend`. One process serves all steps, so that it stays warm. */
 import type { Context, Hono } from 'hono';
 import { z } from 'zod';
-import { playForPage } from '../../grader/app/steering.ts';
 import { SteeringRules } from '../../grader/steering/rules.ts';
 import { scriptSchema, steeredScenarioSchema } from '../../grader/steering/schema.ts';
-import { ProgramCache, steerableLab } from '../steering/program.ts';
+import { steerableLab } from '../steering/program.ts';
 import { saveScenario } from '../steering/save.ts';
-import { startIn } from '../steering/start.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { bodyOf } from './body.ts';
-import { unlessUnbuilt } from './built.ts';
+import { createReplayer, replayOn } from './replays.ts';
 
 const name = z.string().max(200);
 const count = z.int().min(0);
@@ -25,26 +23,24 @@ const START = PROGRAM.extend({
 const PLAY = PROGRAM.extend({ script: scriptSchema });
 
 export function addSteeringRoutes(api: Hono, root: string): void {
-  const programs = new ProgramCache(root);
+  const replayer = createReplayer();
   const slugOf = (c: Context) => c.req.param('lab') ?? '';
 
   api.post('/labs/:lab/steering/start', async (c) => {
     const { run, ...options } = await bodyOf(c, START);
     const choice = { ...options, ...run, lab: slugOf(c) };
-    return c.json(await unlessUnbuilt(() => startIn(root, programs, choice)));
+    return c.json(await replayOn(replayer, { type: 'steeringStart', choice }));
   });
 
   api.post('/labs/:lab/steering/play', async (c) => {
     const { script, ...options } = await bodyOf(c, PLAY);
-    const play = () =>
-      programs.use({ ...options, lab: slugOf(c) }, ({ session, labs }) => {
-        if (SteeringRules.of(session.lab, script)) return playForPage(session, script, labs);
-        throw new UsageError({
-          what: `${script.basedOn} cannot be steered`,
-          todo: 'reload the page',
-        });
+    const choice = { ...options, lab: slugOf(c) };
+    if (SteeringRules.of(await steerableLab(choice.lab), script) === undefined)
+      throw new UsageError({
+        what: `${script.basedOn} cannot be steered`,
+        todo: 'reload the page',
       });
-    return c.json(await unlessUnbuilt(play));
+    return c.json(await replayOn(replayer, { type: 'steeringFrame', choice, script }));
   });
 
   api.post('/labs/:lab/steering/save', async (c) => {

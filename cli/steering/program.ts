@@ -36,22 +36,13 @@ export async function steerableLab(slug: string): Promise<SimulatedLab> {
   return lab;
 }
 
-/** Keeps the program that was used last open. */
+/** Keeps the last program open. Opening another closes it, so uses must not overlap. */
 export class ProgramCache {
   readonly #root: string;
   #current: { readonly key: string; readonly program: OpenProgram } | undefined;
-  /** A session makes one run at a time, and must not be closed during one. */
-  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(root: string) {
     this.#root = root;
-  }
-
-  /** @throws {UsageError | SubmissionProblems} if the program does not exist or does not build */
-  use<T>(choice: ProgramChoice, run: (program: OpenProgram) => Promise<T>): Promise<T> {
-    const result = this.#queue.then(async () => run(await this.#open(choice)));
-    this.#queue = result.catch(() => {});
-    return result;
   }
 
   close(): void {
@@ -59,7 +50,8 @@ export class ProgramCache {
     this.#current = undefined;
   }
 
-  async #open(choice: ProgramChoice): Promise<OpenProgram> {
+  /** @throws {UsageError | SubmissionProblems} if the program does not exist or does not build */
+  async open(choice: ProgramChoice): Promise<OpenProgram> {
     const courseLab = await steerableLab(choice.lab);
     const labs = await withUsedLabs(courseLab);
     const versions = labs.flatMap(({ slug }) => versionsIn(workFolder(this.#root, slug)));

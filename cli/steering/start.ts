@@ -31,7 +31,7 @@ export async function startIn(
   const request = run
     ? { scenario: run.scenario.id, seed: run.options.seed, plan: run.shrunk?.plan, event, atMs }
     : { part, nodes, seed, partsReached: partsWithPoints(readState(root).labs[lab]?.best.parts) };
-  const start = await programs.use(choice, ({ session }) => startSteering(session, request));
+  const start = await startSteering((await programs.open(choice)).session, request);
   if ('what' in start) throw new UsageError(start);
   return start;
 }
