@@ -115,6 +115,7 @@ describe('lab steer', { tags: ['long'], timeout: 300_000 }, () => {
     ])
       outputs.push(`> ${line}\n${await steer('payments', `${line}\nshow`)}`);
     expect(outputs.join('\n\n')).toMatchSnapshot();
+    expect(await steer('payments', 's\0h\0o\0w\0')).toContain('line 1: the input is not in UTF-8');
   });
 
   test('what cannot be steered is refused', async () => {

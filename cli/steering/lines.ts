@@ -1,5 +1,6 @@
 /** Shows a steered run as lines of text, 80 columns wide. */
 import { detailLines, type Style } from '../../grader/report/terminal.ts';
+import { sanitize } from '../../grader/results/sanitize.ts';
 import { plural, seconds, wrap } from '../../grader/results/text.ts';
 import { describeStepIn } from '../../grader/steering/format.ts';
 import { branchOf, type SteeringHistory } from '../../grader/steering/history.ts';
@@ -9,12 +10,15 @@ import { verbsOf } from './parse.ts';
 const COLUMNS = 80;
 const USAGE_COLUMNS = 28;
 
-const truncate = (line: string) =>
-  line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`;
+/** A step can name a method of the submission, which may have any characters. */
+function truncate(text: string): string {
+  const line = sanitize(text);
+  return line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`;
+}
 
 /** Wraps `text` beside a label. */
 const beside = (label: string, text: string) =>
-  wrap(text, COLUMNS - label.length).map(
+  wrap(sanitize(text), COLUMNS - label.length).map(
     (line, i) => (i === 0 ? label : '').padEnd(label.length) + line,
   );
 

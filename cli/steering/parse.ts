@@ -78,6 +78,8 @@ class Words {
 
 /** Returns undefined for an empty line or a comment. @throws {UsageError} */
 export function parseLine(line: string, view: SteeringView): Input | undefined {
+  if (line.includes('\0') || line.includes('\ufffd'))
+    throw new UsageError({ what: 'the input is not in UTF-8', todo: 'save it as UTF-8' });
   const [first = '', ...rest] = line.trim().split(/\s+/);
   if (first === '' || first.startsWith('#')) return undefined;
   const verbs = verbsOf(view);

@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import type { SteeringScript } from '../../grader/lab/steering-script.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
+import { sanitize } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { doneStepsOf, historyOf, moveTo, switchTo } from '../../grader/steering/history.ts';
 import {
@@ -52,6 +53,10 @@ export async function steerAtPrompt(ui: Ui, options: PromptOptions): Promise<num
   if (ui.interactive || script.steps.length > 0) prompt.showMove();
   if (ui.interactive) ui.out('', 'Type a choice, or "help".');
   const lines = createInterface({ input, output: ui.interactive ? process.stdout : undefined });
+  let isOpen = true;
+  lines.once('close', () => {
+    isOpen = false;
+  });
   lines.prompt();
   let lineNumber = 0;
   for await (const line of lines) {
@@ -64,7 +69,8 @@ export async function steerAtPrompt(ui: Ui, options: PromptOptions): Promise<num
         throw new UsageError(`line ${lineNumber}: ${error.message}`);
       else throw error;
     }
-    lines.prompt();
+    // The input can end while lines are still queued, and Node 24 then refuses a prompt.
+    if (isOpen) lines.prompt();
   }
   lines.close();
   return prompt.end();
@@ -143,7 +149,7 @@ class Prompt {
 
   #showRefusal(): void {
     const { refusal } = this.#state;
-    if (refusal !== undefined) this.#ui.out(...wrap(refusal, 80));
+    if (refusal !== undefined) this.#ui.out(...wrap(sanitize(refusal), 80));
   }
 
   end(): number {

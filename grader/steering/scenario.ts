@@ -97,7 +97,7 @@ function play(cluster: SimCluster, control: ManualControl, options: SteeredScena
       if (cluster.simulation.events > eventsMax)
         throw new ImpossibleStep(`the steps would take more than ${STEP_EVENTS_MAX} events`);
     } catch (error) {
-      playback.refusal = refusalOf(error);
+      playback.refusal = refusalOf(error, cluster);
       const text = describeStep(step, rules.goalsOn(steered.names));
       cluster.undecided = `step ${i + 1} (${text}) cannot be done: ${playback.refusal}`;
       break;
@@ -123,10 +123,14 @@ function performAndRecord(steered: SteeredCluster, step: ActingStep): SteeringSt
   return hasChanged && (step.do === 'deliver' || step.do === 'timer') ? { ...step, becomes } : step;
 }
 
-/** Steering can hold up progress, or go on for too long, so a missed limit proves nothing. */
-function refusalOf(error: unknown): string {
+/**
+ * Steering can hold up progress, or go on for too long, so a missed limit proves nothing. The
+ * workload checks such limits by timers of its own. What it finds in an event of a node, such as a
+ * call that rejects, stands.
+ */
+function refusalOf(error: unknown, { pendingFinding }: SimCluster): string {
   if (error instanceof ImpossibleStep || error instanceof EventStorm) return error.message;
   const finding = error instanceof RunEnded ? error.finding : undefined;
-  if (finding?.kind !== 'liveness') throw error;
+  if (finding?.kind !== 'liveness' || finding === pendingFinding) throw error;
   return `the workload does not wait this long (${finding.rule})`;
 }

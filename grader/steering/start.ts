@@ -124,6 +124,8 @@ async function withinRun(
     return { what: `${id} has ${nodeCount} nodes, and at most ${NODES_MAX} can be steered`, todo };
   // The run may be one of the seed's variations, so its own plan is the one to continue.
   const run = await session.run(scenario, seed, { ...TRACED, ...(plan && { plan }) });
+  if (run.result.virtualMs === 0)
+    return { what: `no time passes in ${id}, so nothing is left to choose`, todo };
   const lastMs = run.trace.at(-1)?.atMs ?? 0;
   const atMs = request.atMs ?? run.trace.at(event ?? -1)?.atMs;
   if (atMs === undefined || atMs > lastMs) {

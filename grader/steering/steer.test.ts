@@ -138,6 +138,13 @@ describe('time', () => {
     });
   });
 
+  test('does not excuse a call that rejects', async () => {
+    const rejected = { ruleId: 'resolves', rule: 'It resolves', evidence: '' };
+    const prepare = (cluster: Cluster) => cluster.onEmit(() => cluster.expect(false, rejected));
+    const { outcome } = await play({ prepare }, { do: 'wait' }, { do: 'exchange' });
+    expect(outcome).toMatchObject({ kind: 'failed', finding: { ruleId: 'resolves' } });
+  });
+
   test('that the workload misses is no failure', async () => {
     const late = { ruleId: 'late', rule: 'In time', evidence: '' };
     const prepare = (cluster: Cluster) => cluster.after(50, () => cluster.expect(false, late));

@@ -20,11 +20,9 @@ const WALK_STEPS = 12;
 
 type Edits = Mutant['edit'];
 
-async function openReference(lab: SimulatedLab, edits: Edits = []) {
+function openReference(lab: SimulatedLab, edits: Edits = []) {
   const uses = Object.fromEntries((lab.uses ?? []).map((slug) => [slug, solutionFolder(slug)]));
-  const session = await openSession(lab, solutionFolder(lab.slug), { uses, edits });
-  onTestFinished(() => session.close());
-  return session;
+  return openSession(lab, solutionFolder(lab.slug), { uses, edits });
 }
 
 describe('Figure 8, saved as a scenario', LONG, () => {
@@ -34,7 +32,8 @@ describe('Figure 8, saved as a scenario', LONG, () => {
     const lab = asSimulated(await loadLab('raft'));
     const basedOn = setupsOf(lab).find(({ part }) => part === 'C')?.scenario.id ?? '';
     const scenario = savedScenario(lab, basedOn, { title: '', basedOn, nodes: 5, steps: FIGURE_8 });
-    return (await (await openReference(lab, edits)).run(scenario, seed)).result;
+    const session = await openReference(lab, edits);
+    return (await session.run(scenario, seed).finally(() => session.close())).result;
   }
 
   test.each([1, 2, 3])(
@@ -71,10 +70,16 @@ describe('random steps never accuse the reference', LONG, () => {
     const lab = await load();
     if (!isSimulated(lab) || setupsOf(lab).length === 0) return skip('it cannot be steered');
     const session = await openReference(lab);
+    onTestFinished(() => session.close());
     const play = (script: SteeringScript) => steer(session, script, [lab]);
-    for (const [i, { scenario, sizes }] of setupsOf(lab).entries()) {
+    const scripts: SteeringScript[] = setupsOf(lab).map(({ scenario, sizes }) => ({
+      basedOn: scenario.id,
+      nodes: sizes[0],
+      steps: [],
+    }));
+    const withinRun = { basedOn: scripts.at(-1)?.basedOn ?? '', from: { atMs: 300 }, steps: [] };
+    for (const [i, script] of [...scripts, withinRun].entries()) {
       const draw = new SeededRandom(i);
-      const script = { basedOn: scenario.id, nodes: sizes[0], steps: [] };
       let state = await goTo(play, script, historyOf([]));
       for (let count = 0; count < WALK_STEPS; count++)
         state = await takeStep(play, state, drawStep(state.frame.view, draw));

@@ -1,4 +1,4 @@
-/** The waiting messages, oldest first, each with what can be done to it. */
+/** The waiting messages, newest first, each with what can be done to it. */
 import { useState } from 'preact/hooks';
 import { type OfferProps, StepButton } from './step-button.tsx';
 
@@ -30,11 +30,11 @@ export function MessageList(props: OfferProps) {
         </select>
       </div>
       {matching.length === 0 && <p class="muted">None. Let time pass, or begin an operation.</p>}
-      {omitted > 0 && <p class="muted">{omitted} older ones are not shown.</p>}
       <ul class="steer-rows">
         {/* Rows are keyed by position, so that the focus passes to the next message. */}
         {matching
           .slice(-ROWS_MAX)
+          .reverse()
           .map(({ address, name, summary, isCopy, actions, obstacle }, i) => (
             <li key={i}>
               <strong class="steer-route">
@@ -58,6 +58,7 @@ export function MessageList(props: OfferProps) {
             </li>
           ))}
       </ul>
+      {omitted > 0 && <p class="muted">{omitted} older ones are not shown.</p>}
     </section>
   );
 }

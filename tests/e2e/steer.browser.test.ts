@@ -1,0 +1,169 @@
+/** The page of `lab steer` as a student uses it: the real command, a browser, and an editor. */
+import { once } from 'node:events';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { SteeringStep } from '../../grader/lab/steering-script.ts';
+import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { accessibilityProblemsIn } from '../../grader/testing/accessibility.ts';
+import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
+import { FIGURE_8 } from '../../grader/testing/steering.ts';
+import { LONG, temporaryFolder } from './shell.ts';
+
+const MARKUP = '<img src=x onerror=alert(1)>';
+const GOAL_TEXTS: Readonly<Record<string, string>> = {
+  elect: 'is elected by',
+  replicate: 'replicates its log to',
+  heartbeat: 'exchanges only a heartbeat with',
+};
+
+const root = temporaryFolder();
+const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const workFile = (lab: string, name: string) => join(root(), 'work', lab, name);
+
+function startServer() {
+  writeFileSync(join(root(), 'package.json'), '{"name": "faultlab"}');
+  cpSync(solutionFolder('payments'), join(root(), 'work', 'payments'), { recursive: true });
+  // Raft is not started in this workspace, or the page would grade it all in the background.
+  const args = 'steer raft --solution --part C --nodes 5 --no-open'.split(' ');
+  const options = { cwd: root(), env: { NO_COLOR: '1' }, reject: false } as const;
+  return execa(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), ...args], options);
+}
+
+// In this order: each test goes on from the one before.
+describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG, () => {
+  let server: ReturnType<typeof startServer>;
+  let browser: Browser;
+  let page: Page;
+  let url = '';
+  const errors: string[] = [];
+
+  beforeAll(async () => {
+    server = startServer();
+    const ended = server.then(({ stderr }) => [stderr]);
+    const [output] = await Promise.race([once(server.stdout, 'data'), ended]);
+    url = /http:\S+/.exec(output)?.[0] ?? expect.fail(`no address in: ${output}`);
+    browser = await launch();
+    page = await browser.newPage({ viewport: { width: 1400, height: 860 } });
+    page.setDefaultTimeout(60_000);
+    page.on('pageerror', (error) => errors.push(error.message));
+  }, LONG.timeout);
+
+  afterAll(async () => {
+    server?.kill();
+    await browser?.close();
+    expect(errors).toEqual([]);
+  });
+
+  const steering = () => page.locator('.steer');
+  const button = (name: string) => steering().getByRole('button', { name, exact: true });
+  const sees = (text: string | RegExp) => steering().getByText(text).first().waitFor();
+  const isAtStep = (number: number) =>
+    page
+      .locator('.steer[aria-busy=false] .steer-result', { hasText: new RegExp(`^${number}\\. `) })
+      .waitFor();
+  const focusedName = () =>
+    page.evaluate<string>('document.activeElement.ariaLabel ?? document.activeElement.textContent');
+
+  async function choose(step: SteeringStep): Promise<void> {
+    if (step.do === 'begin') return button(`${step.operation} on ${step.node}`).click();
+    if (step.do === 'crash' || step.do === 'restart')
+      return button(`${step.do} ${step.node}`).click();
+    if (step.do !== 'reach') return expect.fail(step.do);
+    await page.getByLabel('The node', { exact: true }).selectOption({ label: step.node });
+    await page.getByLabel('Its goal').selectOption({ label: GOAL_TEXTS[step.goal] });
+    for (const node of ['n1', 'n2', 'n3', 'n4', 'n5'].filter((each) => each !== step.node))
+      await page
+        .getByLabel('Its partners')
+        .getByLabel(node)
+        .setChecked(step.with?.includes(node) ?? false);
+    await button('Do it').click();
+  }
+
+  /** Presses Tab until the control of this name has the focus, and then Enter. */
+  async function pressWithKeys(name: string): Promise<void> {
+    for (let presses = 0; (await focusedName()) !== name; presses++) {
+      expect(presses, `Tab leads to "${name}"`).toBeLessThan(60);
+      await page.keyboard.press('Tab');
+    }
+    await page.keyboard.press('Enter');
+  }
+
+  async function expectWellDrawn(): Promise<void> {
+    for (const [width, colorScheme] of [
+      [400, 'dark'],
+      [1400, 'light'],
+    ] as const) {
+      await page.setViewportSize({ width, height: 860 });
+      await page.emulateMedia({ colorScheme });
+      const scrollsSideways = `[...document.querySelectorAll('html, .page, .steer-main')]
+        .filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.className)`;
+      expect.soft(await page.evaluate(scrollsSideways), `${width} px`).toEqual([]);
+      expect.soft(await accessibilityProblemsIn(page), `${width} px`).toEqual([]);
+    }
+  }
+
+  test('Figure 8 is played from an empty cluster', async () => {
+    await page.goto(url);
+    for (const [i, step] of FIGURE_8.entries()) {
+      await choose(step);
+      await isAtStep(i + 1);
+      if (i === 11) await expectWellDrawn();
+    }
+    await sees(/n5 apply \{"index":2,"term":2/);
+  });
+
+  test('the same steps break a rule on the planted bug', async () => {
+    await page.goto(url.replace('solution=1', 'mutant=commits-old-term-entries'));
+    await sees('A leader commits by counting only entries of its own term');
+    await isAtStep(12);
+    await expectWellDrawn();
+  });
+
+  test('a reply is lost, taken back and saved, with the keyboard alone', async () => {
+    await page.goto(url.replace(/#.*/, '#/labs/payments/steer'));
+    await sees('The nodes stand still');
+    const names = ['Begin pay', 'deliver s1 → b1 charge', 'drop b1 → s1 charge reply'];
+    for (const [i, name] of names.entries()) {
+      await pressWithKeys(name);
+      await isAtStep(i + 1);
+    }
+    expect(await focusedName()).toMatch(/^Waiting messages/);
+    await button('Back').press('Enter');
+    await isAtStep(2);
+    await pressWithKeys('duplicate b1 → s1 charge reply');
+    await isAtStep(3);
+    await page.getByLabel('Branch').press('ArrowUp');
+    await sees('3. drop b1 → s1 charge reply');
+    await page.getByLabel('Keep as a scenario').pressSequentially('a lost reply\n');
+    await sees('Saved as M1 in work/payments/my.scenarios.ts');
+    expect(readFileSync(workFile('payments', 'my.scenarios.ts'), 'utf8')).toContain(
+      "{ do: 'drop', from: 'b1', to: 's1', message: 'charge.reply' }",
+    );
+    await expectWellDrawn();
+  });
+
+  test('a saved file is played again, and its text stays text', async () => {
+    const file = workFile('payments', 'payments.ts');
+    const source = readFileSync(file, 'utf8');
+    writeFileSync(file, 'export const = ;');
+    await sees('payments.ts');
+    writeFileSync(file, source.replace(/function pay\(.*\{/, `$& throw new Error('${MARKUP}');`));
+    await sees(MARKUP);
+    expect(await steering().locator('img').count()).toBe(0);
+    writeFileSync(file, source);
+    await sees('1. pay on s1');
+    await button('Forward').click();
+    await isAtStep(2);
+  });
+
+  test('steering begins at an event of a run', async () => {
+    await page.goto(url.replace(/#.*/, '#/labs/payments/run?scenario=A2&seed=1&at=0'));
+    await page.getByRole('link', { name: 'Steer from this event' }).click();
+    await sees('A2 with seed 1, from 0.000 s');
+    await button('End all faults, and check the contract').click();
+    await sees('Passed: ');
+  });
+});
