@@ -21,12 +21,18 @@ async function refusalOf(name: string, labs?: string): Promise<string> {
 test('a folder with other files is left alone', async () => {
   expect(await refusalOf('')).toMatchInlineSnapshot(`
     "UsageError: "" is not empty, and holds no site
-      do: give a new folder, or one that lab site has written"
+      do: give a new folder, or that of an earlier site"
   `);
   expect(await refusalOf('notes.txt')).toMatchInlineSnapshot(`
     "UsageError: "notes.txt" is a file
-      do: give a new folder, or one that lab site has written"
+      do: give a new folder, or that of an earlier site"
   `);
+});
+
+test('a folder that cannot be made is a usage error', async () => {
+  expect(await refusalOf('notes.txt/site', 'payments')).toMatch(
+    /site" cannot be written \(E\w+\)\n {2}do: give a folder that you may write to$/,
+  );
 });
 
 test('a lab needs the labs that it is built on', async () => {

@@ -29,6 +29,7 @@ export const command = defineCommand({
       options.labs === undefined ? all : splitList(options.labs),
     );
     requirePackages();
+    createFolder(folder);
 
     const { buildSite } = await import('../../grader/app/site/build.ts');
     const status = new StatusLine();
@@ -54,7 +55,7 @@ export const command = defineCommand({
 
 function requireSiteFolder(folder: string): void {
   if (!existsSync(resolve(folder))) return;
-  const todo = 'give a new folder, or one that lab site has written';
+  const todo = 'give a new folder, or that of an earlier site';
   const name = JSON.stringify(folder);
   if (!statSync(resolve(folder)).isDirectory())
     throw new UsageError({ what: `${name} is a file`, todo });
@@ -72,10 +73,19 @@ function requirePackages(): void {
   });
 }
 
+/** This comes before the build, so that nobody waits for a site that cannot be written. */
+function createFolder(folder: string): void {
+  try {
+    mkdirSync(resolve(folder), { recursive: true });
+    writeFileSync(resolve(folder, MARKER_FILE), 'lab site has written this folder.\n');
+  } catch (error) {
+    const what = `${JSON.stringify(folder)} cannot be written (${(error as NodeJS.ErrnoException).code})`;
+    throw new UsageError({ what, todo: 'give a folder that you may write to' });
+  }
+}
+
 /** Replaces the site's own files and folders, and keeps others such as `CNAME`. */
 function writeSite(folder: string, files: ReadonlyMap<string, Buffer>): void {
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, MARKER_FILE), 'lab site has written this folder.\n');
   for (const entry of new Set([...files.keys()].map((name) => name.replace(/\/.*/, ''))))
     rmSync(join(folder, entry), { recursive: true, force: true });
   for (const [name, contents] of files) {
