@@ -166,6 +166,7 @@ it('refuses what SANY or TLC refuses, with the place', () => {
     [raw`A == \A i \in 0..x : <>(x = i)`, 'PROPERTY A'],
     ['ASSUME x = 0'],
     ['CONSTANT K  A == x', 'CONSTANT K <- A'],
+    ['INSTANCE N WITH K <- x\n====\n---- MODULE N ---- CONSTANT K VARIABLE x'],
     ['VARIABLE x'],
     ['Len(s) == 0'],
     [raw`A == \E i \in {1} : \E i \in {2} : TRUE`],
@@ -192,6 +193,7 @@ it('refuses what SANY or TLC refuses, with the place', () => {
     M.tla:6:16: a temporal formula is quantified over a set that is not constant, which cannot be checked
     M.tla:6:10: ASSUME cannot take an expression with variables
     M.cfg:1:29: A depends on variables, so it cannot stand in for the constant K
+    M.tla:6:22: the constant K of an instance cannot take an expression with variables
     M.tla:6:10: x is a variable already: choose another name
     M.tla:6:1: Len is a standard operator already: choose another name
     M.tla:6:24: i is bound already: bind another name

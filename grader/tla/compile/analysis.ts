@@ -1,4 +1,6 @@
-/** What the compiler needs to know of definitions besides levels: recursion, strictness and cost. */
+/**
+ * What the compiler needs to know of definitions besides levels: recursion, strictness and cost.
+ */
 import { type Core, type Definition, type Local, partsOf } from '../semantic/core.ts';
 import { type Callee, dependenciesOf, dependenciesOfBody, isClosed } from '../semantic/levels.ts';
 

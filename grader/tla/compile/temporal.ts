@@ -1,4 +1,6 @@
-/** Compiles an unfolded temporal formula to code that builds a `Formula` for the liveness checker. */
+/**
+ * Compiles an unfolded temporal formula to code that builds a `Formula` for the liveness checker.
+ */
 
 import { TlaError } from '../errors.ts';
 import type { Core } from '../semantic/core.ts';

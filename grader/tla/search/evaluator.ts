@@ -137,11 +137,14 @@ export class Evaluator implements Host {
     try {
       this.program = compile(this.#parts, this);
     } catch (error) {
-      throw isStackOverflow(error) ? tooDeep(model.next?.at) : this.locateError(error, ignore);
+      const located = this.locateError(error, ignore);
+ throw located.place === undefined && isStackOverflow(error) ? tooDeep(model.next?.at) : located;
     }
   }
 
-  /** Makes this the search that `TLCGet` and `TLCSet` refer to, with these values in its registers. */
+  /**
+   * Makes this the search that `TLCGet` and `TLCSet` refer to, with these values in its registers.
+   */
   activate(registers: readonly (readonly [Value, Value])[]): void {
     setContext(this.#context);
     for (const [key, value] of registers) this.registers.set(key, value);

@@ -16,7 +16,9 @@ export interface GraphState {
 
 export interface StateGraphData {
   readonly variables: readonly string[];
-  /** The steps are generated again while this is read, so it must be read before the check goes on. */
+  /**
+   * The steps are generated again while this is read, so it must be read before the check goes on.
+   */
   readonly states: Iterable<GraphState>;
 }
 

@@ -149,6 +149,7 @@ export class Search implements SuccessorSink {
     if (typeof found !== 'object' || found.kind !== 'error' || found.error.place !== undefined)
       return found;
     this.evaluator.program = this.evaluator.compileWithLocations();
-    return runUntilStopped(check);
+    this.expander = new Expander(this.evaluator, this.stateSpace);
+    return runUntilStopped(check) ?? found;
   }
 }

@@ -30,7 +30,9 @@ export interface SearchOptions {
   /** The seed for constants defined with `RandomElement` and the like; 1 by default. */
   readonly seed?: number;
   readonly random?: () => number;
-  /** False evaluates every action, formula and definition anew in each state, to test the caches. */
+  /**
+   * False evaluates every action, formula and definition anew in each state, to test the caches.
+   */
   readonly caches?: boolean;
 }
 

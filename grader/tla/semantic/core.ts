@@ -48,7 +48,9 @@ export interface Definition {
    * that module its next value is unconstrained, rather than that of the substituted expression.
    */
   readonly variableOf?: Instance | undefined;
-  /** Set for a LET definition without RECURSIVE. It can recur only in a new evaluation of the LET. */
+  /**
+   * Set for a LET definition without RECURSIVE. It can recur only in a new evaluation of the LET.
+   */
   readonly isPlainLet?: boolean | undefined;
   /** Resolved lazily. */
   readonly body: Core;

@@ -39,6 +39,14 @@ export interface Replacement {
   readonly entity: () => Entity;
 }
 
+/** An expression that an INSTANCE puts in place of a constant or variable. */
+interface Substitution {
+ readonly instance: Instance;
+ readonly name: string;
+ readonly isVariable: boolean;
+ readonly definition: Pick<Definition, 'body'>;
+}
+
 class LazyDefinition implements Definition {
   readonly name: string;
   readonly at: TlaLocation;
@@ -86,7 +94,8 @@ export class Modules {
   readonly #loading = new Set<Scope>();
   /** Definitions outside the library. All are resolved, even unused ones, to report errors. */
   readonly #userDefinitions: Definition[] = [];
-  readonly #substitutedVariables: Definition[] = [];
+  readonly #substitutions: Substitution[] = [];
+  readonly #instancesWithVariables = new Set<Instance>();
 
   /** @param file the modules in the specification's file; the first is the root */
   constructor(
@@ -168,18 +177,16 @@ export class Modules {
    * @throws {TlaError} for the first error
    */
   readAll(): void {
-    for (const definition of this.#userDefinitions)
-      try {
-        checkLevels(definition.body);
-      } catch (error) {
-        throw isStackOverflow(error) ? tooDeep(definition.at) : error;
-      }
-    for (const { body } of this.assumptions) {
-      checkLevels(body);
-      requireLevel(body, 'constant', 'ASSUME');
+    for (const assumption of this.assumptions) checkBody(assumption);
+    // Resolving a definition can load an instance, which adds to this list.
+    for (const definition of this.#userDefinitions) checkBody(definition);
+    for (const { body } of this.assumptions) requireLevel(body, 'constant', 'ASSUME');
+    for (const { definition, instance, name, isVariable } of this.#substitutions) {
+      // A module without variables may be instantiated with variables for its constants.
+      if (!isVariable && !this.#instancesWithVariables.has(instance)) continue;
+      const user = `the ${isVariable ? 'variable' : 'constant'} ${name} of an instance`;
+      requireLevel(definition.body, isVariable ? 'state' : 'constant', user);
     }
-    for (const { body, name } of this.#substitutedVariables)
-      requireLevel(body, 'state', `the variable ${name} of an instance`);
   }
 
   #register(module: Module, outer?: Module): void {
@@ -424,15 +431,16 @@ export class Modules {
     readonly own: readonly InstanceParam[];
   }): Entity {
     const { key, arity, declaredAt, isVariable, unit, outerScope, hidden, own } = what;
+    if (isVariable) this.#instancesWithVariables.add(what.instance);
     const substitution: Field | undefined = unit.substitutions.find((field) => field.name === key);
     const param = own.some((item) => item.name === key);
     const plain = substitution === undefined ? key : plainName(substitution.value);
     if (plain !== undefined && !param && !own.some((item) => item.name === plain)) {
       const entity = outerScope.find(plain);
       const fits = entity !== undefined && paramsOf(entity).length === arity;
-      if (fits && !isVariable) return entity;
+      if (fits && !isVariable && entity.kind !== 'variable') return entity;
       // Two variables of the instance stay apart under its ENABLED, so only one can be an alias.
-      if (fits && entity.kind === 'variable' && !what.aliased.has(entity)) {
+      if (fits && isVariable && entity.kind === 'variable' && !what.aliased.has(entity)) {
         what.aliased.add(entity);
         return entity;
       }
@@ -475,9 +483,17 @@ export class Modules {
       resolve,
       isVariable ? what.instance : undefined,
     );
-    if (isVariable) this.#substitutedVariables.push(definition);
+    this.#substitutions.push({ instance: what.instance, name: key, isVariable, definition });
     return { kind: 'definition', definition, hidden };
   }
+}
+
+function checkBody(formula: Pick<Definition, 'at' | 'body'>): void {
+  try {
+ checkLevels(formula.body);
+ } catch (error) {
+ throw isStackOverflow(error) ? tooDeep(formula.at) : error;
+ }
 }
 
 function bindInstanceParam({ key, name, arity }: InstanceParam, scope: Scope): Local {

@@ -25,7 +25,10 @@ function occursAt(part: readonly Value[], whole: readonly Value[], at: number): 
   );
 }
 
-/** Replaces occurrences from the left, without overlap. The empty sequence occurs before each element. */
+/**
+ * Replaces occurrences from the left, without overlap. The empty sequence occurs before each
+ * element.
+ */
 const replacer = (name: string, countMax: number) =>
   primitive(name, [0, 0, 0], 'any', (by: Value, wanted: Value, within: Value) => {
     const [replacement, part, whole] = [

@@ -30,8 +30,8 @@ function endOfComment(source: Source, start: number): number {
 }
 
 /**
- * The `---- CONFIG Name ----` part of a `.tla` file, on its original lines. Of several, the one that
- * is named like the file.
+ * The `---- CONFIG Name ----` part of a `.tla` file, on its original lines. Of several, the one
+ * that is named like the file.
  */
 export function embeddedConfig({ name, text }: Source): Source | undefined {
   const parts = [...text.matchAll(EMBEDDED)];

@@ -1,7 +1,7 @@
 /**
  * Rewrites a specification in random ways that keep its meaning: a subformula gets a name, becomes
- * an argument or takes a variable as one, or is wrapped in a LET or a quantifier, and the whole module becomes an instance.
- * A checker must give the same answer for the result.
+ * an argument or takes a variable as one, or is wrapped in a LET or a quantifier, and the whole
+ * module becomes an instance. A checker must give the same answer for the result.
  */
 import type { ModelSources } from '../model.ts';
 import { seededRandom } from '../stdlib/tlc-context.ts';
@@ -35,7 +35,9 @@ export function rewritten(sources: ModelSources, seed: number): ModelSources {
   return { ...sources, specification: { ...sources.specification, text } };
 }
 
-/** A module that takes all that the configuration names from an instance of `Inner`, if possible. */
+/**
+ * A module that takes all that the configuration names from an instance of `Inner`, if possible.
+ */
 function instanceOf({ units }: Module, sources: ModelSources, random: () => number) {
   const { assignments, overrides, ...config } = parseConfig(sources.config);
   const variables = units.filter((unit) => unit.kind === 'variable');

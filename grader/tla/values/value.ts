@@ -98,7 +98,9 @@ export abstract class LazySet {
   get counted(): boolean {
     return true;
   }
-  /** Asked only if `size` is Infinity, which a huge finite set also reports. Undefined if unknown. */
+  /**
+   * Asked only if `size` is Infinity, which a huge finite set also reports. Undefined if unknown.
+   */
   get isFinite(): boolean | undefined {
     return false;
   }
