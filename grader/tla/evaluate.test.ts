@@ -25,6 +25,7 @@ it.each([
   ['CASE 1 > 2 -> "a" [] OTHER -> "b"', '"b"'],
   ['SelectSeq(<<1, 2, 3, 4>>, LAMBDA x : x % 2 = 0) \\o <<5>>', '<<2, 4, 5>>'],
   ['("a" :> 1) @@ ("b" :> 2) @@ ("a" :> 3)', '[a |-> 1, b |-> 2]'],
+  ['(2 :> 0 @@ 4 :> 0) @@ [i \\in 1..5 |-> i]', '<<1, 0, 3, 0, 5>>'],
   ['<<1, 2>> \\in Seq(Nat) /\\ 5 \\in Int /\\ (FALSE \\/ TRUE)', 'TRUE'],
   ['Cardinality(SUBSET (1..40))', '1099511627776'],
   ['\\E S \\in SUBSET (1..60) : Cardinality(S) = 1', 'TRUE'],

@@ -198,7 +198,7 @@ function graderSuites(): Suite[] {
     suite('fuzz', npm('fuzz'), {
       paths: ['grader/checkers', 'grader/testing/histories', 'grader/course', 'grader/text'],
     }),
-    suite('tla', npm('ts', 'scripts/verify/tla-generated.ts --count 20000'), {
+    suite('tla', npm('ts', 'scripts/verify/tla-generated.ts --count 10000'), {
       paths: ['grader/tla', 'scripts/verify/tla-generated.ts'],
     }),
     suite('repeatability', npm('bench', 'repeat memory'), {

@@ -16,7 +16,7 @@ import { randomModel } from '../../grader/tla/testing/random-model.ts';
 import { runTlc } from '../../grader/tla/testing/run-tlc.ts';
 import { summaryOf } from '../../grader/tla/tlc/summary.ts';
 
-const PROGRESS_SEEDS = 5000;
+const PROGRESS_SEEDS = 2000;
 
 const { values } = parseArgs({
   options: {

@@ -5,11 +5,11 @@
  */
 
 import type { Core, CoreOf, Primitive } from '../semantic/core.ts';
-import { levelOf } from '../semantic/levels.ts';
+import { dependenciesOf, levelOf } from '../semantic/levels.ts';
 import { EQUAL, IN, POWER_SET, SUBSET_OF } from '../stdlib/language.ts';
 import type { Analysis } from './analysis.ts';
 import type { BindingCompiler } from './bindings.ts';
-import type { Env, Fragment } from './code.ts';
+import type { Env, Fragment, Mode } from './code.ts';
 import {
   type ActionContext,
   type AssignmentStatus,
@@ -27,6 +27,7 @@ interface Setup {
   readonly analysis: Analysis;
   readonly bindings: BindingCompiler;
   readonly expressions: ExpressionCompiler;
+  readonly usesCaches: boolean;
 }
 
 /** The code of the new value, or of the set of all possible ones. */
@@ -44,12 +45,14 @@ export class AssignmentCompiler {
   readonly #analysis: Analysis;
   readonly #bindings: BindingCompiler;
   readonly #expressions: ExpressionCompiler;
+  readonly #usesCaches: boolean;
 
   constructor(setup: Setup) {
     this.#emitter = setup.emitter;
     this.#analysis = setup.analysis;
     this.#bindings = setup.bindings;
     this.#expressions = setup.expressions;
+    this.#usesCaches = setup.usesCaches;
   }
 
   /** Compiles a formula that assigns nothing. */
@@ -85,9 +88,26 @@ export class AssignmentCompiler {
         ? { kind: 'primitive', primitive: POWER_SET, args: [right], at }
         : right;
     const out: Fragment[] = [];
-    const { js } = this.#expressions.compileValue(source, env, modeOf(context), out);
+    const js = this.#compileSource(source, env, modeOf(context), out);
     const assigned = { js, isSet: primitive !== EQUAL };
     return ['{', out, this.#assign(target, assigned, status, context, then), '}'];
+  }
+
+  /**
+   * A value that depends on the current state alone is computed and interned once for that state.
+   * It often follows a disjunction, as the update of a history variable does.
+   */
+  #compileSource(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+    const { level, locals, impure } = dependenciesOf(node);
+    const isOfState = mode === 'current' && level === 'state' && locals.size === 0 && !impure;
+    if (!this.#usesCaches || !isOfState || node.kind === 'variable')
+      return this.#expressions.compileValue(node, env, mode, out).js;
+    const memo = this.#emitter.freshName('m');
+    const first: Fragment[] = [];
+    const { js } = this.#expressions.compileValue(node, env, mode, first);
+    this.#emitter.globals.functions.push(`var ${memo},${memo}e=-1;\n`);
+    out.push(`if(${memo}e!==currentVersion){`, first, `${memo}=${js};${memo}e=currentVersion;}`);
+    return memo;
   }
 
   compileUnchanged(

@@ -68,12 +68,13 @@ export function compile(
   const predicates = new Map<Core, Predicate>();
   [...parts.states, ...parts.steps].forEach(({ name, node }, i) => {
     const { current, impure } = dependenciesOf(node);
-    const reads =
-      impure || i >= parts.states.length ? undefined : [...current].sort((a, b) => a - b);
+    const isStep = i >= parts.states.length;
+    const reads = impure || isStep ? undefined : [...current].sort((a, b) => a - b);
     predicates.set(node, {
       name,
       at: node.at,
       reads,
+      needs: isStep ? 'both' : current.size > 0 ? 'next' : 'none',
       holds: program.predicates[i] as () => boolean,
     });
   });

@@ -11,6 +11,8 @@ export interface Predicate {
   readonly at: TlaLocation;
   /** The read set; undefined if the formula is impure or refers to two states. */
   readonly reads: readonly number[] | undefined;
+  /** The states that have to be loaded. A bound on `TLCGet("level")` needs none. */
+  readonly needs: 'none' | 'next' | 'both';
   readonly holds: () => boolean;
 }
 

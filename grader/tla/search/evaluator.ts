@@ -138,7 +138,9 @@ export class Evaluator implements Host {
       this.program = compile(this.#parts, this);
     } catch (error) {
       const located = this.locateError(error, ignore);
- throw located.place === undefined && isStackOverflow(error) ? tooDeep(model.next?.at) : located;
+      throw located.place === undefined && isStackOverflow(error)
+        ? tooDeep(model.next?.at)
+        : located;
     }
   }
 

@@ -296,7 +296,7 @@ export class Expander {
     if (this.#current >= 0 && cache?.isSameIn(this.#row, next)) return true;
     const known = cache?.isEnabled ? cache.find(next) : 0;
     if (known > 0) return known === 2;
-    this.#loadStates(predicate.reads === undefined);
+    if (predicate.needs !== 'none') this.#loadStates(predicate.needs === 'both');
     try {
       const holds = predicate.holds();
       cache?.record(next, holds);

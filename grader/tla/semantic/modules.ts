@@ -41,10 +41,10 @@ export interface Replacement {
 
 /** An expression that an INSTANCE puts in place of a constant or variable. */
 interface Substitution {
- readonly instance: Instance;
- readonly name: string;
- readonly isVariable: boolean;
- readonly definition: Pick<Definition, 'body'>;
+  readonly instance: Instance;
+  readonly name: string;
+  readonly isVariable: boolean;
+  readonly definition: Pick<Definition, 'body'>;
 }
 
 class LazyDefinition implements Definition {
@@ -490,10 +490,10 @@ export class Modules {
 
 function checkBody(formula: Pick<Definition, 'at' | 'body'>): void {
   try {
- checkLevels(formula.body);
- } catch (error) {
- throw isStackOverflow(error) ? tooDeep(formula.at) : error;
- }
+    checkLevels(formula.body);
+  } catch (error) {
+    throw isStackOverflow(error) ? tooDeep(formula.at) : error;
+  }
 }
 
 function bindInstanceParam({ key, name, arity }: InstanceParam, scope: Scope): Local {

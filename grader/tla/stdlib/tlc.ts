@@ -4,7 +4,7 @@ import type { Primitive } from '../semantic/core.ts';
 import { modelValue, StringValue, string } from '../values/atoms.ts';
 import { format, formatUntruncated } from '../values/format.ts';
 import { hash } from '../values/hash.ts';
-import { ANYTHING, FunctionSet, ProductSet, union } from '../values/sets.ts';
+import { ANYTHING, FunctionSet, ProductSet } from '../values/sets.ts';
 import {
   asEnumerated,
   asSet,
@@ -35,14 +35,25 @@ function merge(f: Value, g: Value): Value {
   const [left, right] = [forceValue(f), forceValue(g)];
   if (!(left instanceof FunctionValue && right instanceof FunctionValue))
     return fail(`@@ needs two functions, not ${format(f)} and ${format(g)}`);
-  const domain = domainOf(asEnumerated(union(left.domain.set, right.domain.set)));
-  const value = (key: Value): Value => {
-    const position = left.domain.position(key);
-    return (
-      position >= 0 ? left.values[position] : right.values[right.domain.position(key)]
-    ) as Value;
+  // The right one usually has a single key, as when a message is added to a bag.
+  const [keys, values]: [Value[], Value[]] = [[], []];
+  let taken = 0;
+  const takeLeftUpTo = (end: number) => {
+    for (; taken < end; taken++) {
+      keys.push(left.domain.keys[taken] as Value);
+      values.push(left.values[taken] as Value);
+    }
   };
-  return new FunctionValue(domain, domain.keys.map(value));
+  right.domain.keys.forEach((key, i) => {
+    const position = left.domain.set.position(key);
+    if (position >= 0) return;
+    takeLeftUpTo(-1 - position);
+    keys.push(key);
+    values.push(right.values[i] as Value);
+  });
+  if (keys.length === 0) return left;
+  takeLeftUpTo(left.domain.size);
+  return new FunctionValue(domainOf(new SetValue(keys)), values);
 }
 
 function permutations(set: Value): Value {
