@@ -29,7 +29,9 @@ write(
   'export default { test: { isolate: false, maxWorkers: 1, testTimeout: 120000 } };',
 );
 
-const run = execa({ cwd: folder, reject: false, all: true });
+// The example stops its container itself, and CI has no registry for the image of the reaper.
+const env = { TESTCONTAINERS_RYUK_DISABLED: 'true' };
+const run = execa({ cwd: folder, env, reject: false, all: true });
 
 /** The message of each test file: '' if it passed. */
 async function runTests(...names: string[]): Promise<string[]> {

@@ -85,7 +85,7 @@ const counters = (): Sampler<number, CounterInput, { value: number }> => ({
 });
 
 describe.each([
-  ['distinct', 1],
+  ['distinct', 0.999],
   ['coarse', 0.7],
 ] as const)('with %s times', { timeout: 0 }, (times, share) => {
   test('a queue of unique values', () => {

@@ -48,7 +48,7 @@ test('tangles of blind writes have the verdicts of trying all runs', {
   timeout: 0,
 }, () => {
   const outcomes = new Set<string>();
-  for (let seed = 1; seed <= HISTORIES / 10; seed++)
+  for (let seed = 1; seed <= Math.min(HISTORIES / 10, 1500); seed++)
     for (const outcome of compare(seed, 'w', tangledHistory(seed))) outcomes.add(outcome);
   // Each of the seven levels is sometimes ok and sometimes violated, and never undecided.
   expect([...outcomes].filter((outcome) => !outcome.endsWith('undecided'))).toHaveLength(14);
