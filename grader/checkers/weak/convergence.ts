@@ -14,7 +14,7 @@ export function whyNotConverged(states: ReadonlyMap<string, unknown>): string | 
   const [name, state] = first;
   for (const [other, theirs] of others)
     if (canonical(theirs) !== canonical(state))
-      return `everything is delivered, but ${name} has ${formatValue(state)} and ${other} has ${formatValue(theirs)}`;
+      return `everything is delivered, but ${name} has ${formatState(state)} and ${other} has ${formatState(theirs)}`;
   return undefined;
 }
 
@@ -47,7 +47,7 @@ export class StrongConvergence {
     if (other.text === text) return undefined;
     return (
       `${replica} and ${other.replica} have delivered the same ${known.ids.size} operations, ` +
-      `but ${replica} has ${formatValue(state)} and ${other.replica} has ${formatValue(other.state)}`
+      `but ${replica} has ${formatState(state)} and ${other.replica} has ${formatState(other.state)}`
     );
   }
 
@@ -114,11 +114,25 @@ function hash(text: string): bigint {
   return value ^ (value >> 31n);
 }
 
-/** JSON with sorted keys: how a state was built must not matter. */
-function canonical(state: unknown): string {
-  return JSON.stringify(state, (_, value: unknown) =>
-    typeof value === 'object' && value !== null && !Array.isArray(value)
-      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : value,
-  );
+/** A copy that JSON can hold. JSON itself would make `{}` of every `Map` and `Set`. */
+function toPlain(value: unknown, { isSorted }: { readonly isSorted: boolean }): unknown {
+  const convert = (part: unknown) => toPlain(part, { isSorted });
+  const arrange = (items: unknown[]) => (isSorted ? sortedByJson(items) : items);
+  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value !== 'object' || value === null || 'toJSON' in value) return value;
+  if (Array.isArray(value)) return value.map(convert);
+  if (value instanceof Map) return { Map: arrange([...value].map(convert)) };
+  if (value instanceof Set) return { Set: arrange([...value].map(convert)) };
+  const entries = Object.entries(value).map(([key, part]) => [key, convert(part)] as const);
+  return Object.fromEntries(isSorted ? entries.sort(([a], [b]) => (a < b ? -1 : 1)) : entries);
 }
+
+function sortedByJson<T>(items: T[]): T[] {
+  const keyed = items.map((item) => ({ item, text: JSON.stringify(item) }));
+  return keyed.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ item }) => item);
+}
+
+/** JSON with sorted keys and elements: how a state was built must not matter. */
+const canonical = (state: unknown): string => JSON.stringify(toPlain(state, { isSorted: true }));
+
+const formatState = (state: unknown): string => formatValue(toPlain(state, { isSorted: false }));

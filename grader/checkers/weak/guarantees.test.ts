@@ -111,6 +111,39 @@ test('strong convergence: the same operations in another order, and twice', () =
   expect(monitor.deliver('n3', 'b', 2)).toBeUndefined();
 });
 
+test('convergence compares the contents of a Map and a Set, in any order', () => {
+  const compare = (a: unknown, b: unknown) =>
+    whyNotConverged(
+      new Map([
+        ['n1', a],
+        ['n2', b],
+      ]),
+    );
+  expect(compare(new Set([1, 2]), new Set([2, 1]))).toBeUndefined();
+  expect(
+    compare(
+      {
+        a: 1n,
+        b: new Map([
+          ['x', 1],
+          ['y', 2],
+        ]),
+      },
+      {
+        b: new Map([
+          ['y', 2],
+          ['x', 1],
+        ]),
+        a: 1n,
+      },
+    ),
+  ).toBeUndefined();
+  expect(compare([new Map([['x', 1]])], [new Map([['x', 2]])])).toBeDefined();
+  expect(compare(new Set([1]), new Set([2]))).toBe(
+    'everything is delivered, but n1 has {"Set":[1]} and n2 has {"Set":[2]}',
+  );
+});
+
 test('strong convergence: sets of operations with similar ids do not collide', () => {
   const monitor = new StrongConvergence();
   for (const id of ['12', '23']) monitor.deliver('n1', id, id);
