@@ -26,6 +26,8 @@ try {
     const seeds = { count: 3 } as const;
     const right = await grade({ lab: 'raft', submission, seeds });
     const wrong = await grade({ lab: 'raft', submission, seeds, edits });
+    if (right.verdict !== 'passed' || wrong.verdict !== 'failed')
+      throw new Error(`the reference has ${right.verdict}, and its mutant ${wrong.verdict}`);
     const text = JSON.stringify([right, wrong]);
     const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
     reports.set(hash, (reports.get(hash) ?? 0) + 1);

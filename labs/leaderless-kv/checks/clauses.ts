@@ -6,9 +6,9 @@ import {
   fullConnectivity,
   probeAvailability,
   probeConvergence,
-  probeForgetting,
   probeReadRepair,
   probeReplication,
+  probeTombstoneCollection,
   probeVisibility,
 } from './probes.ts';
 import type { LeaderlessContract } from './types.ts';
@@ -165,7 +165,7 @@ export const clauses = [
     when: 'In part E',
     text: '60 s after all owners have deleted its last value, a key occurs in no table of any node.',
     rules: ['not-forgotten'],
-    afterRecovery: probeForgetting,
+    afterRecovery: probeTombstoneCollection,
   },
   {
     id: 'no-room',

@@ -59,7 +59,7 @@ export function expectUpToDate(
 }
 
 /** Waits for the puts of a key to reach all its owners. */
-export function expectSpread(cluster: LeaderlessCluster, key: string): void {
+export function expectReplicated(cluster: LeaderlessCluster, key: string): void {
   cluster.run(SPREAD_MS);
   expectUpToDate(cluster, copiesOn(cluster, key, ownersOf(cluster, key)), {
     ruleId: 'not-spread',

@@ -5,7 +5,13 @@
 import type { Connectivity, NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { ANSWER_MS, FORGET_MS, type Level, NEEDED, SETTLE_MS, SPREAD_MS } from '../contract.ts';
-import { copiesOn, expectAgreement, expectRepaired, expectSpread, replaceDisk } from './copies.ts';
+import {
+  copiesOn,
+  expectAgreement,
+  expectRepaired,
+  expectReplicated,
+  replaceDisk,
+} from './copies.ts';
 import { newKey, ownersOf } from './placement.ts';
 import { expectNotStored, FORGOTTEN } from './tables.ts';
 import type { LeaderlessCluster } from './types.ts';
@@ -103,7 +109,7 @@ export function probeConvergence(cluster: LeaderlessCluster): void {
 }
 
 /** Deletes the values of some keys. These are forgotten, as are the keys that were deleted before. */
-export function probeForgetting(cluster: LeaderlessCluster): void {
+export function probeTombstoneCollection(cluster: LeaderlessCluster): void {
   if (cluster.draw.chance(0.5)) return;
   const workload = workloadOf(cluster);
   const deleted = keysOf(cluster).filter((key) => {
@@ -139,5 +145,5 @@ export function probeReplication(cluster: LeaderlessCluster): void {
   const level = cluster.draw.pick(levelsOf(cluster));
   const node = cluster.draw.pick(level === 'sloppy' ? cluster.nodes : owners);
   workloadOf(cluster).put(node, key, level);
-  expectSpread(cluster, key);
+  expectReplicated(cluster, key);
 }

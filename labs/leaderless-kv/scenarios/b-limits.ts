@@ -4,7 +4,7 @@ import type { Scenario } from 'faultlab';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { ABSENCES, keepAway } from '../checks/absences.ts';
 import { expectShortContext } from '../checks/contexts.ts';
-import { copiesOn, expectSpread } from '../checks/copies.ts';
+import { copiesOn, expectReplicated } from '../checks/copies.ts';
 import { fixedLatency, LATEST_MS, SLOWEST_TIMELY_MS } from '../checks/network.ts';
 import { newKey, ownersOf } from '../checks/placement.ts';
 import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
@@ -119,7 +119,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         for (const node of owners) {
           copiesOn(cluster, key, owners);
           workload.update(node, key, 'quorum');
-          expectSpread(cluster, key);
+          expectReplicated(cluster, key);
         }
     }),
     seeds: LONG_RUN,

@@ -4,7 +4,7 @@ import type { Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectShortContext } from '../checks/contexts.ts';
-import { copiesOn, expectRepaired, expectSpread } from '../checks/copies.ts';
+import { copiesOn, expectRepaired, expectReplicated } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { fixedLatency } from '../checks/network.ts';
 import { newKey } from '../checks/placement.ts';
@@ -26,11 +26,11 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       const { key, owners } = newKey(cluster);
       for (const level of STRICT_LEVELS) {
         workload.update(cluster.draw.pick(owners), key, level);
-        expectSpread(cluster, key);
+        expectReplicated(cluster, key);
       }
       // Each put but the first begins while the one before is still on its way.
       for (let i = 0; i < 3; i++) workload.update(owners[0], key, 'one');
-      expectSpread(cluster, key);
+      expectReplicated(cluster, key);
     }),
   },
   {

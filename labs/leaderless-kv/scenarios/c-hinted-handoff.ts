@@ -10,7 +10,7 @@ import {
   expectHandedOff,
   expectOnlyOnOwners,
   expectRepaired,
-  expectSpread,
+  expectReplicated,
   expectUpToDate,
 } from '../checks/copies.ts';
 import type { Put } from '../checks/history.ts';
@@ -97,7 +97,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       workload.areOwnersReachable = true;
       for (const node of cluster.nodes) {
         workload.update(node, first.key, 'sloppy');
-        expectSpread(cluster, first.key);
+        expectReplicated(cluster, first.key);
       }
       workload.areOwnersReachable = false;
       for (const reader of first.owners.slice(0, 2)) {

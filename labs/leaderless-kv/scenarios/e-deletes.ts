@@ -9,7 +9,7 @@ import {
   expectConverged,
   expectHandedOff,
   expectRepaired,
-  expectSpread,
+  expectReplicated,
 } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { writeAsPair } from '../checks/pairs.ts';
@@ -216,7 +216,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       for (const level of ['one', 'quorum', 'all', 'sloppy'] as const) {
         workload.put(b, key, 'all');
         workload.update(level === 'sloppy' ? others[0] : a, key, level, DELETE);
-        expectSpread(cluster, key);
+        expectReplicated(cluster, key);
       }
       for (const deleter of [a, b, c, b, a]) {
         workload.put(a, key, 'all');
