@@ -92,17 +92,22 @@ it('says how a history is judged', async () => {
     judge histories, wherever they were recorded
 
     Arguments:
-      files                  JSON lines, or Jepsen's EDN, JSON or log
+      files                  JSON lines, or Jepsen's EDN, JSON or log; - for
+                             standard input
 
     Options:
       --model <model>        kv, register, cas, mutex, counter, set, queue,
-                             list-append or rw-register
+                             list-append, rw-register, bank, set-full, comments, or
+                             a file such as ./account.ts
       --consistency <level>  linearizable, sequential; serializable,
                              snapshot-isolation …
       --initial <value>      the first value of a register (default: nil)
+      --total <amount>       the sum of the balances of a bank
+      --allow-negative       let the balances of a bank fall below 0
       --steps <count>        how many steps a search may take before it gives up
       --timeout <seconds>    time limit for each file (default: none)
       --memory <MB>          memory limit for each file (default: 70 % of all)
+      --html <file>          also draw the history, as one HTML page
       --json                 print the verdict as JSON
       -h, --help             print this help
     "
