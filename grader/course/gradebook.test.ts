@@ -124,10 +124,23 @@ describe('Canvas', () => {
     expect(() => columnNamed(roster, 'ID')).toThrow('--column "ID" names no column for marks');
   });
 
+  test('with its columns in another order', async () => {
+    const csv =
+      'raft (7),Section,SIS Login ID,ID,Student\n20,,,,Points\u00a0Possible\n,A,s1,101,Al One\n';
+    expect((await gradebook(csv, [resultOf('s1', '++--')])).csv).toBe(
+      'Student,ID,SIS Login ID,Section,raft (7)\n    Points Possible,,,,20\nAl One,101,s1,A,10\n',
+    );
+  });
+
+  test('says so if it cannot know the points of the assignment', async () => {
+    const { remarks } = await gradebook(withColumns('raft (7)', ''), [resultOf('s1', '++++')]);
+    expect(remarks).toContain('The roster gives no maximum there, so the marks are out of 100.');
+  });
+
   test('with the names in two columns', async () => {
     const csv = 'LastName,FirstName,ID,SIS Login ID,Section,raft (7)\nOne,=Al,101,s1,A,\n';
     expect((await gradebook(csv, [resultOf('s1', '++--')])).csv).toBe(
-      "LastName,FirstName,ID,SIS Login ID,Section,raft (7)\n    Points Possible,,,,,100\nOne,'=Al,101,s1,A,50\n",
+      "LastName,FirstName,ID,SIS Login ID,Section,raft (7)\n    Points Possible,,,,,\nOne,'=Al,101,s1,A,50\n",
     );
   });
 });
@@ -189,8 +202,8 @@ test('any other roster gets a column for each lab', async () => {
 });
 
 test('a maximum is read in every notation, or not at all', () => {
-  const cells = ['100', '7,5', '10.00000', '1,000.00', '1.000,50', '1,000', 'ten'];
-  expect(cells.map(parsePoints)).toEqual([100, 7.5, 10, 1000, 1000.5, undefined, undefined]);
+  const cells = ['100', '7,5', '10.00000', '1,000.00', '1.000,50', '2.0E+01', '1,000', 'ten'];
+  expect(cells.map(parsePoints)).toEqual([100, 7.5, 10, 1000, 1000.5, 20, undefined, undefined]);
 });
 
 test('the page of a class: names, the marks that count, the spread and the common failures', async () => {

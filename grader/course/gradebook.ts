@@ -140,7 +140,7 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
     [...present, ...markHeaders],
     [
       ...present.map((_, i) => (i === 0 ? '    Points Possible' : '')),
-      ...columns.map(({ maximum }) => String(maximum)),
+      ...columns.map(({ maximum, isMaximumAssumed }) => (isMaximumAssumed ? '' : String(maximum))),
     ],
     ...students.map((_, row) => sources.map((header) => escapeCell(cellAt(header, row)))),
   ];
@@ -169,6 +169,9 @@ function remarksOn({ kind }: Roster, column: FilledColumn): string[] {
     `${slugs}: marks for ${count} of ${cells.length} in the ${isNew ? 'new ' : ''}column "${header}"${scale}`,
     ...(isNew && kind?.platform === 'canvas'
       ? ['Canvas will ask which assignment that is. To fill one of its columns, give --column.']
+      : []),
+    ...(column.isMaximumAssumed
+      ? [`The roster gives no maximum there, so the marks are out of ${maximum}.`]
       : []),
     ...(replaced.length > 0
       ? [`replaces other marks: ${list(replaced, ({ before, after }) => `${before} → ${after}`)}`]

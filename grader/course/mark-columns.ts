@@ -25,6 +25,8 @@ export interface MarkColumn {
   readonly labs: readonly GradedLab[];
   /** What full points are worth there. Marks are scaled to it. */
   readonly maximum: number;
+  /** Whether the roster has the column without its maximum, so that nothing is scaled. */
+  readonly isMaximumAssumed: boolean;
   /** Whether the roster lacks this column. */
   readonly isNew: boolean;
 }
@@ -59,7 +61,14 @@ export function markColumnsOf(
   return [...labsByHeader].map(([header, summed]) => {
     const isNew = !sheet.table.header.includes(header);
     const points = summed.reduce((sum, lab) => sum + lab.points, 0);
-    return { header, labs: summed, isNew, maximum: (!isNew && maximumOf(sheet, header)) || points };
+    const stated = isNew ? points : maximumOf(sheet, header);
+    return {
+      header,
+      labs: summed,
+      isNew,
+      maximum: stated || points,
+      isMaximumAssumed: stated === 0,
+    };
   });
 }
 
@@ -113,7 +122,7 @@ const quoted = (headers: readonly string[]) =>
 function maximumOf({ table, kind }: Sheet, header: string): number {
   const maximumHeader = kind?.assignment?.maximum ?? `${header} - Max Points`;
   const pointsPossible = table.rows.filter(({ cells }) =>
-    /^points possible$/i.test(cells[0] ?? ''),
+    cells.some((cell) => /^points\s+possible$/i.test(cell)),
   );
   const [rows, index] =
     pointsPossible.length > 0
@@ -130,8 +139,10 @@ function maximumOf({ table, kind }: Sheet, header: string): number {
   );
 }
 
-/** Reads `100`, `7,50` or `1,000.00`. Refuses `1,000`, which is 1 in some countries. */
-export function parsePoints(cell: string): number | undefined {
+/** Reads `100`, `7,50`, `1,000.00` or `2E+01`. Refuses `1,000`, which is 1 in some countries. */
+export function parsePoints(text: string): number | undefined {
+  const cell = text.normalize('NFKC');
+  if (/^\d(\.\d+)?E\+\d+$/i.test(cell)) return Number(cell);
   const [, whole, fraction = ''] =
     /^(\d+)(?:[.,](\d{1,2}|\d{4,}))?$/.exec(cell) ??
     /^(\d{1,3}(?:[.,\s']\d{3})+)[.,](\d{1,2})$/.exec(cell) ??

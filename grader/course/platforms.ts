@@ -51,7 +51,7 @@ export function kindOf(table: Table): RosterKind | undefined {
 }
 
 /** Canvas heads the column of an assignment with its title and its id: `Raft (4711)`. */
-export const CANVAS_ASSIGNMENT = /^(.*) \(\d+\)$/;
+export const CANVAS_ASSIGNMENT = /^(.*)\s[(（]\d+[)）]$/;
 
 const WORKSHEET = 'a Moodle grading worksheet';
 
@@ -60,7 +60,9 @@ const WORKSHEET = 'a Moodle grading worksheet';
  * mark in parentheses, as `Last modified (grade)` does, and the maximum follows the mark.
  */
 function worksheetOf({ header, rows }: Table): RosterKind | undefined {
-  const quoted = header.flatMap((name) => /\((.+)\)$/.exec(name)?.[1] ?? []).map(normalizeHeader);
+  const quoted = header
+    .flatMap((name) => /\((.+)\)$/.exec(name.normalize('NFKC'))?.[1] ?? [])
+    .map(normalizeHeader);
   const markIndex = header.findIndex((name) => quoted.includes(normalizeHeader(name)));
   const roles = header.map((name) => meaningOf(name)?.role);
   const idIndex = Math.max(0, roles.indexOf(roles.includes('identifier') ? 'identifier' : 'id'));
