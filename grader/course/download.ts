@@ -2,8 +2,10 @@
  * One view of a download, whether it is a folder or still a zip file. Nothing is unpacked here, so
  * a shard unpacks only its own students, and one student's huge file costs the others nothing.
  */
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { isIgnored, isSource, LIMITS } from '../submission/collect.ts';
 import { entriesIn } from '../submission/read.ts';
 import { isZip, listZip, readZip, type ZipEntry } from '../submission/zip.ts';
 
@@ -81,4 +83,17 @@ export async function readItem(item: Item, bytesMax: number): Promise<Buffer | u
   const [entry] = inZip.entries;
   if (entry === undefined || entry.bytes > bytesMax) return undefined;
   return readZip(inZip.file, (read) => read(entry));
+}
+
+/** Whether an item on disk has the files of one in a zip file, with equal sizes and sources. */
+export function isUnpackedFrom(onDisk: Item, { type, inZip }: Item): boolean {
+  const files = inZip?.entries.filter((entry) => entry.type === 'file') ?? [];
+  return files.every(({ path, bytes, header }) => {
+    if (path.split('/').some(isIgnored)) return true;
+    const file = type === 'file' ? onDisk.path : join(onDisk.path, path);
+    if (!existsSync(file) || statSync(file).size !== bytes) return false;
+    return (
+      !isSource(path) || bytes > LIMITS.fileBytes || crc32(readFileSync(file)) === header.crc32
+    );
+  });
 }

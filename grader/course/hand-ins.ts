@@ -27,6 +27,8 @@ export interface NamedHandIn {
   readonly isGroup?: boolean;
   readonly platformTime?: string;
   readonly isMarkedLate?: boolean;
+  /** The archives that are not read, because the folder has their name. */
+  readonly passedOver?: readonly string[];
 }
 
 export interface NamingContext {
@@ -106,7 +108,10 @@ function handInsOfOwner(all: readonly NamedItem[]): NamedHandIn[] {
   const parts = all.some(({ isComment }) => !isComment)
     ? all.filter((part) => !part.isComment)
     : all;
-  const named = (part: NamedItem, rest: Pick<NamedHandIn, 'name' | 'handIn' | 'items'>) => {
+  const named = (
+    part: NamedItem,
+    rest: Pick<NamedHandIn, 'name' | 'handIn' | 'items' | 'passedOver'>,
+  ) => {
     const { item, name, attachmentId, owner, isComment, ...keys } = part;
     return { ...keys, ...rest };
   };
@@ -128,6 +133,7 @@ function handInsOfOwner(all: readonly NamedItem[]): NamedHandIn[] {
       name: item.name,
       handIn,
       items: [item, ...archives.map((each) => each.item)],
+      passedOver: archives.map((each) => each.item.name),
     });
   });
   const [latest] = files.toSorted((a, b) => (b.attachmentId ?? 0) - (a.attachmentId ?? 0));

@@ -3,7 +3,7 @@
  * it that has hand-ins of these students. If there are several, the user has to choose.
  */
 import { ZipError } from '../submission/zip.ts';
-import { canList, type Item, itemsIn } from './download.ts';
+import { canList, type Item, isUnpackedFrom, itemsIn } from './download.ts';
 import { readGradescopeMetadata } from './gradescope-metadata.ts';
 import { handInsOf } from './hand-ins.ts';
 import type { Id, StudentKeys } from './keys.ts';
@@ -18,7 +18,7 @@ export interface Place extends Matches {
 }
 
 export type Location =
-  /** `twins` are zip files that were passed over, since the place has all their names. */
+  /** `twins` are zip files that were passed over, since the place has all their files. */
   | { readonly type: 'found'; readonly place: Place; readonly twins: readonly string[] }
   | { readonly type: 'several'; readonly places: readonly Place[] }
   | { readonly type: 'nowhere'; readonly places: readonly Place[] };
@@ -73,9 +73,13 @@ export async function locateClass(
 
 const hasMatches = ({ byStudent }: Place) => byStudent.size > 0;
 
+/** Names alone do not tell: a second download from Moodle has the same ones, with newer work. */
 function hasAllOf(place: Place, other: Place): boolean {
-  const names = new Set(place.items.map(({ name }) => name.normalize('NFC')));
-  return other.items.every(({ name }) => names.has(name.normalize('NFC')));
+  const byName = new Map(place.items.map((item) => [item.name.normalize('NFC'), item]));
+  return other.items.every((item) => {
+    const copy = byName.get(item.name.normalize('NFC'));
+    return copy !== undefined && isUnpackedFrom(copy, item);
+  });
 }
 
 /** The folders and zip files that are no hand-in of these students. */

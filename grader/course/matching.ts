@@ -6,7 +6,7 @@ import { groupBy } from './group-by.ts';
 import type { NamedHandIn } from './hand-ins.ts';
 import { foldCase, isTeamId, lettersOf, type StudentKeys } from './keys.ts';
 
-export type Match = Pick<NamedHandIn, 'handIn' | 'platformTime' | 'isMarkedLate'>;
+export type Match = Pick<NamedHandIn, 'handIn' | 'platformTime' | 'isMarkedLate' | 'passedOver'>;
 
 export interface Matches {
   /** By student name. A student without any hand-in is missing. */

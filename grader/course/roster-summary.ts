@@ -104,6 +104,10 @@ export function describeHandIns(
   if (location === undefined) return [['Folders', 'those that the roster names']];
   if (location.type !== 'found') return [];
   const { place, twins } = location;
+  const unread = [
+    ...twins,
+    ...[...place.byStudent.values()].flatMap(({ passedOver = [] }) => passedOver),
+  ];
   const searched = students.filter(({ handIn }) => handIn.type !== 'named');
   const namesWith = (...types: HandIn['type'][]) =>
     searched.filter(({ handIn }) => types.includes(handIn.type)).map(({ name }) => name);
@@ -114,7 +118,7 @@ export function describeHandIns(
   const count = `${namesWith('folder', 'files').length} of ${searched.length}`;
   return withoutEmpty([
     [namesWith('files').length > 0 ? 'Hand-ins' : 'Folders', `${count} found in ${base}`],
-    ['Not read', twins.length > 0 ? `${abbreviateList(twins)}: it seems to be unpacked there` : ''],
+    ['Not read', unread.length > 0 ? `${abbreviateList(unread)}: the unpacked files count` : ''],
     ['None for', abbreviateList(namesWith('none'))],
     ['Unclear', abbreviateList(unclear)],
     ['Nobody’s', abbreviateList(place.unclaimed.map(({ name }) => name))],

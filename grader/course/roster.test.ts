@@ -359,6 +359,14 @@ describe('downloads', () => {
     zip('submissions.zip', 'twobo_102_9007_a-1.ts');
     expect((await read(CANVAS)).location?.type).toBe('several');
   });
+  test('a newer download with the same names is not taken for the unpacked one', async () => {
+    const name = 'ada/server.ts';
+    files(`class/${name}`, 'class/ada.zip');
+    writeFileSync(join(base, 'class', name), 'old');
+    expect((await read('student\nada\n')).summary).toContain('Not read: ada.zip');
+    writeFileSync(join(base, 'class.zip'), zipSync({ [name]: Buffer.from('new') }));
+    expect((await read('student\nada\n')).location?.type).toBe('several');
+  });
   test('a single file beside the roster does not hide the download', async () => {
     files('smithjohn_101_9001_a.ts', 'submissions/twobo_102_9002_a.ts');
     expect((await read(CANVAS)).location?.type).toBe('several');
