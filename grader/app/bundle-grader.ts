@@ -37,6 +37,7 @@ export async function bundleGrader(
     define: { BOOT_SCRIPT: JSON.stringify(await bootScript()) },
     alias: {
       faultlab: join(ROOT, 'grader', 'index.ts'),
+      'faultlab/kit': join(ROOT, 'labs', 'kit', 'index.ts'),
       'faultlab/node': join(ROOT, 'grader', 'node.ts'),
     },
     plugins: [withoutNode],

@@ -115,6 +115,17 @@ describe('the templates', LONG, () => {
     expect(read(inBase('step-summary.md'))).toContain('60/60 points');
   });
 
+  test('github-pages.yml builds the site where its next step uploads it from', async () => {
+    const workflow: Workflow = parse(read(TEMPLATES, 'github-pages.yml'));
+    const env = { ...workflow.env, LABS: 'parrot', RUNNER_TEMP: inBase('runner') };
+    // The instructor's repository has a lockfile, and the command from its installation.
+    const cwd = writeWorkspace(inBase('published'));
+    writeFile(join(cwd, 'package-lock.json'), '{}');
+    symlinkSync(join(ROOT, 'bin'), join(cwd, 'bin'));
+    await runJob({ ...workflow, env }, 'build', { cwd });
+    expect(read(inBase('runner', 'site', 'index.html'))).toContain('<script');
+  });
+
   test('gitlab-ci.yml writes its artifacts', async () => {
     const { script, artifacts } = parse(read(TEMPLATES, 'gitlab-ci.yml')).grade;
     await run('bash', ['-ec', script.join('\n')], { cwd: students(), env: platformEnv() });
