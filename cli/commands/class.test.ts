@@ -198,7 +198,7 @@ describe('lab grade --report', () => {
 
   test('the first push of a student says how to begin', async () => {
     for (const name of ['labs', 'grader']) mkdirSync(pathOf(name));
-    expect(await grade.run(ui, { path: [base] })).toBe(1);
+    expect(await grade.run(ui, { path: [base] })).toBe(2);
     expect(printed).toEqual([
       '✗ there is nothing to grade',
       '  no lab is begun yet',

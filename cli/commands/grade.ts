@@ -115,7 +115,10 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
   if (silent) ui.out(JSON.stringify(reports.length === 1 ? reports[0] : reports, null, 2));
   writeReports(ui, targets, reports, metadata);
   const code = exitCodeOf({ verdict: worstOf(reports.map((report) => report.verdict)) });
-  return code === 1 && targets.some(({ format }) => format.needsExitCodeZero) ? 0 : code;
+  if (code !== 1) return code;
+  if (targets.some(({ format }) => format.needsExitCodeZero)) return 0;
+  // Scripts tell a path without a submission from a failed scenario by the code for wrong usage.
+  return submissions.some((submission) => 'mistake' in submission) ? 2 : 1;
 }
 
 async function gradablesIn(
