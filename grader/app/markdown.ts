@@ -2,7 +2,9 @@
  * Renders the Markdown of handouts, hints and the manual. The only markup that passes through is
  * `<br>`, which tables need. Anything else that looks like HTML is shown as text.
  */
+
 import MarkdownIt, { type Token } from 'markdown-it';
+import { addAnchor } from '../authoring/links.ts';
 import type { Html } from './course.ts';
 import { highlight } from './highlight.ts';
 
@@ -85,13 +87,7 @@ function anchorHeadings(tokens: readonly Token[]): Omit<RenderedMarkdown, 'html'
       continue;
     }
     const heading = textOf(token);
-    const base = heading
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
-      .replaceAll(' ', '-');
-    let anchor = base;
-    for (let repeat = 1; anchors.has(anchor); repeat++) anchor = `${base}-${repeat}`;
-    anchors.add(anchor);
+    const anchor = addAnchor(anchors, heading);
     // An id could collide with one of the application.
     opener.attrSet('data-section', anchor);
     if (opener.tag === 'h1' && title === '') title = heading;

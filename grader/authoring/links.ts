@@ -49,3 +49,15 @@ export function existsAmong(files: Iterable<string>): (path: string) => boolean 
     for (let path = file; !paths.has(path); path = posix.dirname(path)) paths.add(path);
   return (path) => paths.has(path.replace(/\/$/, ''));
 }
+
+/** Adds the anchor that GitHub gives a heading to those of its page, and returns it. Repeats get a number. */
+export function addAnchor(anchors: Set<string>, heading: string): string {
+  const base = heading
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
+  let anchor = base;
+  for (let repeat = 1; anchors.has(anchor); repeat++) anchor = `${base}-${repeat}`;
+  anchors.add(anchor);
+  return anchor;
+}

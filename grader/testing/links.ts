@@ -1,5 +1,5 @@
 /** Finds the links that lead nowhere in a tree of files: the repository, an export or the package. */
-import { existsAmong, linksOf } from '../authoring/links.ts';
+import { addAnchor, existsAmong, linksOf } from '../authoring/links.ts';
 
 /** Returns a line for each relative link whose file or heading is not among `files`. */
 export function deadLinks(files: readonly string[], read: (file: string) => string): string[] {
@@ -14,18 +14,10 @@ export function deadLinks(files: readonly string[], read: (file: string) => stri
   );
 }
 
-/** The anchors that GitHub gives the headings of a page. It numbers those that repeat. */
+/** The anchors of the headings of a page. */
 function anchorsOf(text: string): Set<string> {
   const anchors = new Set<string>();
   const prose = text.replaceAll(/^ *```[\s\S]*?^ *```/gm, '');
-  for (const [, heading = ''] of prose.matchAll(/^#+ +(.+)/gm)) {
-    const base = heading
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
-      .replaceAll(' ', '-');
-    let anchor = base;
-    for (let repeat = 1; anchors.has(anchor); repeat++) anchor = `${base}-${repeat}`;
-    anchors.add(anchor);
-  }
+  for (const [, heading = ''] of prose.matchAll(/^#+ +(.+)/gm)) addAnchor(anchors, heading);
   return anchors;
 }
