@@ -84,10 +84,12 @@ function classify({ problems, parts }: Report): {
     : { as: 'fails', text: `${ruleId}: ${evidence}` };
 }
 
-describe('a submission that', () => {
-  test.each(CASES.map((testCase) => [testCase.no, testCase.does, testCase] as const))(
+// Each heavy case runs until it reaches a limit, which takes seconds.
+describe.each([false, true])('a submission (heavy: %s) that', (areHeavy) => {
+  const cases = CASES.filter(({ isHeavy = false }) => isHeavy === areHeavy);
+  test.each(cases.map((testCase) => [testCase.no, testCase.does, testCase] as const))(
     '%i %s',
-    { timeout: 0 },
+    { timeout: 0, tags: areHeavy ? ['long'] : [] },
     async (_no, _does, { handIn, end, isHeavy = false }) => {
       const report = await gradeHandIn(handIn, isHeavy);
       const { as, text } = classify(report);
