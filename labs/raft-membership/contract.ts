@@ -129,7 +129,7 @@ export type RaftContext = NodeContext<RaftRpcs, RaftOutputs>;
 
 /** The grader reads this after every event, so `inspect` must have no effect. */
 export interface RaftState {
-  /** A learner and a spare server are followers. */
+  /** There is no role for a learner or a spare server: it is a follower. */
   readonly role: Role;
   readonly term: Term;
   readonly votedFor: NodeId | null;
@@ -162,8 +162,9 @@ export interface RaftNode {
   /**
    * Asks for other members than the present ones. Returns true if this server leads and has put a
    * configuration with these voters and learners into its log. That may be a joint one, which the
-   * cluster then leaves by itself. Returns false, and changes nothing, if it is too early or the change
-   * is not allowed. The operator asks again.
+   * cluster then leaves by itself. Returns false, and changes nothing, if the handout's rules forbid
+   * the change for now. It may also refuse during a transfer. The operator asks again, and names only
+   * servers that exist, each once.
    */
   changeMembers(members: Members): boolean;
 

@@ -330,6 +330,13 @@ export default defineMutants([
     find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
     replace: '    this.#snapshot = snapshot;\n  }\n}',
   }),
+  log('discarded-configuration-stays', {
+    bug: 'A snapshot replaces a longer log, whose last configuration stays because its index is higher.',
+    killedBy: 'D2',
+    find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
+    replace:
+      '    this.#snapshot = snapshot;\n    if (this.#latest.index <= snapshot.index) this.#latest = snapshot;\n  }\n}',
+  }),
   log('snapshot-overrides-later-entries', {
     bug: 'After a snapshot, its configuration holds, although the log has a later one.',
     killedBy: 'D1',

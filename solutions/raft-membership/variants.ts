@@ -29,6 +29,11 @@ const STICKY_VOTERS = [
 
 export default [
   {
+    name: 'independent',
+    what: 'Written from the handout alone, on a Raft that pipelines its batches and keeps a journal.',
+    edit: [raft('', "export { default } from './alternatives/independent/raft.ts';")],
+  },
+  {
     name: 'sticky-voters',
     what: 'Has no pre-vote. A server that hears a leader ignores candidates, except that of a transfer.',
     edit: STICKY_VOTERS,

@@ -12,7 +12,8 @@ import type { RaftCluster, RaftContract } from './types.ts';
 
 const CHANGES = 'When a leader appends a configuration';
 const CONNECTED = 'While a quorum is connected';
-const CALM = 'While all servers are connected, and no change is under way';
+const CALM =
+  'While all servers are connected, members or not, and no change or transfer is under way';
 const PROGRESS = `${PROGRESS_MS / 1000} s`;
 
 export const clauses: readonly SimulatedClause<RaftContract>[] = [
@@ -38,7 +39,7 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
   },
   {
     id: 'wrong-snapshot',
-    text: `A snapshot has the last configuration up to its index. A server that restarts ${SNAPSHOT_MS} ms or more after it has taken or received one restores it.`,
+    text: `A snapshot has the last configuration up to its index. A server with a fast disk that crashes ${SNAPSHOT_MS} ms or more after it has taken or received one restores it.`,
     rules: ['wrong-snapshot', 'snapshot-lost'],
   },
   {
@@ -59,7 +60,7 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
   {
     id: 'promoted-too-early',
     when: CHANGES,
-    text: `Each new voter is a learner that has confirmed entries to this leader, and lacks at most ${LAG_MAX} of the committed ones.`,
+    text: `Each new voter is a learner that has accepted entries, a heartbeat or a snapshot from this leader, and lacks at most ${LAG_MAX} of the committed ones.`,
   },
   {
     id: 'progress',

@@ -1,7 +1,7 @@
 /** Part D: a snapshot replaces entries with configurations too (§5.1). */
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
-import { powerFailure } from '../../kit/faults.ts';
+import { powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { SNAPSHOTS } from '../checks/envelope.ts';
 import { SNAPSHOT_MS } from '../checks/limits.ts';
@@ -24,6 +24,19 @@ function snapshotIndex(cluster: RaftCluster): number {
     'in joint consensus': joint,
   };
   return indices[caseOf(cluster, POSITIONS)];
+}
+
+/** A deposed leader's log ends in a configuration, far beyond the snapshot that replaces that log. */
+function replaceLongerLog(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const leader = operator.commit();
+  const others = cutOff(cluster, [leader]);
+  for (let i = 0; i < 30; i++) operator.propose(leader);
+  operator.ask(leader, only(operator.committed.voters));
+  operator.commit(others);
+  for (const node of others) operator.snapshot(node);
+  cluster.heal();
+  operator.commit();
 }
 
 export const snapshots: readonly Scenario<RaftContract>[] = [
@@ -78,6 +91,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       powerFailure(cluster, ...without(operator.founders, absent));
       expectRestored(cluster, [absent, late], index);
       operator.commit();
+      restartAll(cluster);
+      replaceLongerLog(cluster);
     },
   },
   {

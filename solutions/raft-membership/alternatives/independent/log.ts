@@ -1,0 +1,119 @@
+/** The log in memory: a snapshot, and the entries after it. */
+import type { Configuration, LogEntry, LogIndex, Term } from '../../contract.ts';
+
+export interface Snapshot {
+  readonly index: LogIndex;
+  readonly term: Term;
+  readonly data: string;
+  /** The last one up to `index`. */
+  readonly configuration: Configuration;
+}
+
+/** What an entry adds to a message besides its command, generously. */
+const ENTRY_CHARS = 40;
+
+export class Log {
+  #snapshot: Snapshot;
+  #entries: LogEntry[] = [];
+  /** The configurations among the entries, oldest first, so that no lookup scans the log. */
+  #configurations: { readonly index: LogIndex; readonly configuration: Configuration }[] = [];
+
+  constructor(snapshot: Snapshot, entries: readonly LogEntry[] = []) {
+    this.#snapshot = snapshot;
+    this.replaceFrom(snapshot.index + 1, entries);
+  }
+
+  get snapshot(): Snapshot {
+    return this.#snapshot;
+  }
+
+  get entries(): readonly LogEntry[] {
+    return this.#entries;
+  }
+
+  get lastIndex(): LogIndex {
+    return this.#snapshot.index + this.#entries.length;
+  }
+
+  get lastTerm(): Term {
+    return this.#entries.at(-1)?.term ?? this.#snapshot.term;
+  }
+
+  /** The configuration to act on, committed or not (§4.1). */
+  get configuration(): Configuration {
+    return this.configurationAt(this.lastIndex);
+  }
+
+  /** Where that configuration is. It is committed when this index is. */
+  get configurationIndex(): LogIndex {
+    return this.#configurations.at(-1)?.index ?? this.#snapshot.index;
+  }
+
+  /** The last configuration up to `index`, which is not before the snapshot. */
+  configurationAt(index: LogIndex): Configuration {
+    const holder = this.#configurations.findLast((entry) => entry.index <= index);
+    return (holder ?? this.#snapshot).configuration;
+  }
+
+  at(index: LogIndex): LogEntry {
+    const entry = this.#entries[this.#offset(index)];
+    if (entry === undefined) throw new RangeError(`the log has no entry ${index}`);
+    return entry;
+  }
+
+  /** The term of an entry, or of the last one in the snapshot. */
+  termAt(index: LogIndex): Term {
+    return index === this.#snapshot.index ? this.#snapshot.term : this.at(index).term;
+  }
+
+  /** Whether the log agrees with a leader's that has this entry. A snapshot agrees with every leader. */
+  matches(index: LogIndex, term: Term): boolean {
+    if (index < this.#snapshot.index) return true;
+    return index <= this.lastIndex && this.termAt(index) === term;
+  }
+
+  /** The last index at which this log may agree with one that has `term` at `index`. */
+  lastPossibleMatch(index: LogIndex, term: Term): LogIndex {
+    let candidate = Math.min(index, this.lastIndex);
+    while (candidate > this.#snapshot.index && this.termAt(candidate) > term) candidate--;
+    return candidate;
+  }
+
+  /** Entries from `first` on: as many as fit into `maxChars`, and at least one. */
+  batch(first: LogIndex, maxChars: number): LogEntry[] {
+    const batch: LogEntry[] = [];
+    let chars = 0;
+    for (let index = first; index <= this.lastIndex; index++) {
+      const entry = this.at(index);
+      chars += ENTRY_CHARS + (entry.command?.length ?? 0);
+      if (chars > maxChars && batch.length > 0) break;
+      batch.push(entry);
+    }
+    return batch;
+  }
+
+  /** Puts `entries` in the place of everything from `first` on. */
+  replaceFrom(first: LogIndex, entries: readonly LogEntry[]): void {
+    this.#entries.length = this.#offset(first);
+    this.#configurations = this.#configurations.filter(({ index }) => index < first);
+    for (const entry of entries) {
+      this.#entries.push(entry);
+      const { configuration } = entry;
+      if (configuration) this.#configurations.push({ index: this.lastIndex, configuration });
+    }
+  }
+
+  /** Adopts a newer snapshot. The entries after it stay if they continue it (Figure 13). */
+  compact(snapshot: Snapshot): void {
+    const continues = this.matches(snapshot.index, snapshot.term);
+    this.#entries = continues ? this.#entries.slice(this.#offset(snapshot.index + 1)) : [];
+    this.#configurations = this.#configurations.filter(
+      ({ index }) => continues && index > snapshot.index,
+    );
+    this.#snapshot = snapshot;
+  }
+
+  #offset(index: LogIndex): number {
+    return index - this.#snapshot.index - 1;
+  }
+}
