@@ -52,9 +52,11 @@ describe('the package', LONG, () => {
 
   test('is small', () => expect(statSync(tarball).size).toBeLessThanOrEqual(BYTES_MAX));
 
-  test('has no variants and no alternative solutions', async () => {
+  test('has no alternative solutions, and only the variants that lab new copies', async () => {
     const files = (await runIn(base(), 'tar', ['-tzf', tarball])).split('\n');
-    expect(files.filter((file) => /\/alternatives\/|\/variants\./.test(file))).toEqual([]);
+    expect(files.filter((file) => /\/alternatives\/|\/variants\./.test(file))).toEqual([
+      'package/grader/testdata/example-lab/solution/variants.ts',
+    ]);
   });
 
   test('has all that its pages link to', async () => {
