@@ -12,7 +12,10 @@ export class DeadlineError extends ServerError {
 
   constructor(what: string, waitedMs: number, seen?: string) {
     const last = seen === undefined ? '' : `; last seen: ${seen}`;
-    super(`waited ${(waitedMs / 1000).toFixed(0)} s for ${what}${last}`);
+    // A deadline of zero asks only once.
+    const verb =
+      waitedMs === 0 ? 'expected' : `waited ${Number((waitedMs / 1000).toFixed(1))} s for`;
+    super(`${verb} ${what}${last}`);
     this.waitedMs = waitedMs;
   }
 }

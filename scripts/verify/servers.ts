@@ -28,7 +28,7 @@ import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
 import { withNoOpSubmissions } from './no-op.ts';
 
 const CHECKS = ['reference', 'variants', 'skeleton', 'no-op', 'mutants'];
-/** As many as `lab grade` runs on servers. */
+/** As many as `lab grade` runs on servers, unless the scenario asks for more. */
 const GRADED_SEEDS = 3;
 const STYLE = { colours: createColors(false), command: 'lab' };
 
@@ -135,9 +135,11 @@ async function checkNoOps(lab: ServerLab): Promise<void> {
 
 /** Stops at the first finding, because most kills wait for a deadline to pass. */
 async function gradeUntilKilled(lab: ServerLab, { edit, killedBy }: Mutant): Promise<Report> {
+  const scenario = scenariosOf(lab).find(({ id }) => id === killedBy);
+  const lastSeed = Math.max(GRADED_SEEDS, scenario?.seeds?.grade ?? 0);
   for (let seed = 1; ; seed++) {
     const report = await gradeLab(lab, { edits: edit, only: [killedBy], seeds: { list: [seed] } });
-    if (seed === GRADED_SEEDS || firstFindingOf(report)) return report;
+    if (seed === lastSeed || firstFindingOf(report)) return report;
   }
 }
 

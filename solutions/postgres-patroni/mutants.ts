@@ -105,6 +105,12 @@ export default defineMutants([
     find: 'await mostAdvanced(running)',
     replace: 'running[0]',
   }),
+  runbook('promotes-the-last', {
+    bug: 'The failover goes to the last replica, whatever it has received.',
+    killedBy: 'C1',
+    find: 'await mostAdvanced(running)',
+    replace: 'running.at(-1)',
+  }),
   // patroni#1849
   runbook('leaves-the-limit-raised', {
     bug: '`maximum_lag_on_failover` is raised to get a leader, and stays so.',

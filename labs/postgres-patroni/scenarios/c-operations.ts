@@ -1,5 +1,6 @@
 /** Part C: an election that Patroni refuses, and a restart that it leaves to the operator. */
 import type { ServerScenario, Workload } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import {
   assume,
   awaitCycles,
@@ -19,12 +20,11 @@ const MAX_CONNECTIONS = 80;
 
 /** Where the best copy of the data is, when the repair begins. Each replica gets its turn. */
 const CASES = [
-  'on a running replica',
   'on the old primary',
   'on the synchronous replica',
   'on a running replica',
+  'on a running replica',
 ] as const;
-const caseOf = (seed: number) => CASES[seed % CASES.length];
 
 /** Leaves both replicas further behind than `maximum_lag_on_failover`, as etcd records it. */
 async function exceedMaximumLag(drill: PatroniDrill, leader: Member): Promise<void> {
@@ -43,7 +43,7 @@ async function drainTo(drill: PatroniDrill, workload: Workload, replica: Member)
 /** Ends with no leader, and with one disk that holds every acknowledged write. */
 async function loseLeader(drill: PatroniDrill, workload: Workload): Promise<void> {
   const { firstLeader: leader, dcs, links } = drill.cluster;
-  const bestCopy = caseOf(drill.seed);
+  const bestCopy = caseOf(drill, CASES);
   const replicas = replicasOf(drill, leader);
   if (bestCopy === 'on the synchronous replica') {
     await assume(
@@ -108,7 +108,7 @@ const noLeader: ServerScenario<'patroni'> = {
   seeds: { test: CASES.length, grade: CASES.length },
   cluster: (seed) => ({
     leader: nodeOfSeed(seed),
-    config: { synchronous_mode: caseOf(seed) === 'on the synchronous replica' },
+    config: { synchronous_mode: caseOf({ seed }, CASES) === 'on the synchronous replica' },
   }),
   byHand: true,
   lookAt: 'why does no replica take the lock, and which disk holds the most?',

@@ -17,6 +17,13 @@ test('a system without a default image asks for one', async () => {
   );
 });
 
+test('a system whose image is in no registry says how to build it', async () => {
+  const search = { ...SEARCH, buildCommand: 'sh store-image.sh NAME' };
+  await expect(imageBackend(search, () => expect.unreachable())).rejects.toThrow(
+    'no image is named: sh store-image.sh NAME, and set STORE_IMAGE',
+  );
+});
+
 test.for([
   { message: 'store:3 has no storectl on its PATH: set STORE_IMAGE', missing: 'storectl' },
   {

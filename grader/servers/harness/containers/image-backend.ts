@@ -21,6 +21,8 @@ const NOT_FOUND_EXIT_CODE = 127;
 export interface ImageSearch extends Pick<ProgramSearch, 'needed' | 'versionMin'> {
   /** Docker's official image, if the system has one. */
   readonly image?: string;
+  /** The command that builds an image, if no registry has one. */
+  readonly buildCommand?: string;
   /** The environment variable that names another image, such as `FAULTLAB_ETCD_IMAGE`. */
   readonly variable: string;
   /** The programs that a runbook may run, if the image has them. */
@@ -39,10 +41,10 @@ export async function imageBackend(
   install: (programs: ImagePrograms) => Installation,
 ): Promise<Backend> {
   const image = process.env[search.variable] || search.image;
-  if (image === undefined)
-    throw new Error(
-      `no image is named: pull one with ${search.needed.join(' and ')}, and set ${search.variable}`,
-    );
+  if (image === undefined) {
+    const advice = search.buildCommand ?? `pull one with ${search.needed.join(' and ')}`;
+    throw new Error(`no image is named: ${advice}, and set ${search.variable}`);
+  }
   const runtime = await requirePackage('testcontainers', import('./process-container.ts'));
   await runtime.requireImage(image, search.variable);
   await runtime.requireBindMounts(image);

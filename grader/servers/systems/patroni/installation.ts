@@ -1,5 +1,6 @@
 /** Finds Patroni, PostgreSQL and etcd on this machine or in one image, and says how they are run. */
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join, relative } from 'node:path';
+import { ROOT } from '../../../os/root.ts';
 import { imageBackend } from '../../harness/containers/image-backend.ts';
 import { findPrograms, type Installation } from '../../harness/machines/installation.ts';
 import { localBackend } from '../../harness/machines/local.ts';
@@ -19,6 +20,7 @@ const VERSION_MIN = '4.0';
 const TOOLS = ['patronictl', 'psql', 'pg_controldata', 'pg_waldump', 'etcdctl'];
 const INSTALL = "pipx install 'patroni[etcd3,psycopg2-binary]'";
 const IMAGE_VARIABLE = 'FAULTLAB_PATRONI_IMAGE';
+const IMAGE_SCRIPT = join(ROOT, 'scripts', 'setup', 'patroni-image.sh');
 
 export const backends = {
   async local(): Promise<Backend> {
@@ -47,6 +49,7 @@ export const backends = {
     imageBackend(
       {
         needed: ['patroni', 'postgres', 'etcd'],
+        buildCommand: `sh ${relative('.', IMAGE_SCRIPT)} NAME`,
         variable: IMAGE_VARIABLE,
         versionMin: VERSION_MIN,
         tools: [],

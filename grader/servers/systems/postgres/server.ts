@@ -19,9 +19,11 @@ import { openSqlSession, type SqlSession } from './sql.ts';
 const START_WITHIN_MS = 30_000;
 const BACKUP_WITHIN_MS = 120_000;
 
+/** A standby's last checkpoint may be from before a failover, so its WAL segments count, too. */
 const STATE = `SELECT standby, EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming') AS streams,
   CASE WHEN standby THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS position,
-  CASE WHEN standby THEN greatest((SELECT received_tli FROM pg_stat_wal_receiver), (pg_control_checkpoint()).timeline_id)
+  CASE WHEN standby THEN greatest((SELECT received_tli FROM pg_stat_wal_receiver), (pg_control_checkpoint()).timeline_id,
+      (SELECT ('x' || left(max(name), 8))::bit(32)::int FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'))
     ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END AS timeline
   FROM pg_is_in_recovery() AS standby`;
 

@@ -50,7 +50,10 @@ export async function openSqlSession(
     await client.connect();
   } catch (error) {
     client.end().catch(() => {});
-    throw toSqlError(error, false);
+    // The driver's message names neither the server nor the deadline.
+    if ((error as Error).message !== 'timeout expired') throw toSqlError(error, false);
+    const message = `PostgreSQL on port ${address.port} took no connection within ${CONNECT_WITHIN_MS / 1000} s`;
+    throw new SqlError({ message, code: CANNOT_CONNECT, wasSent: false });
   }
   return new SqlSession(client);
 }
