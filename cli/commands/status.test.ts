@@ -29,6 +29,7 @@ test.skipIf(skipReason)(
 
     await lab('up', 'etcd-quorum', 'A1', '--seed', '1');
     expect(await lab('status', 'etcd-quorum')).toMatch(nodes);
+    expect(await lab('status')).toMatch(/^node +role.*\nn1 /);
 
     await lab('start', 'etcd-quorum');
     const both = await lab('status');

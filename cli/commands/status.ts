@@ -13,7 +13,7 @@ import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
 import { handoutOf } from '../workspace/root.ts';
-import { labOrLast } from '../workspace/select.ts';
+import { labOrLast, startedLabs } from '../workspace/select.ts';
 import { pointsEarned, readState } from '../workspace/state.ts';
 import { markdownTable } from '../workspace/syllabus.ts';
 import { todosIn } from '../workspace/todos.ts';
@@ -35,11 +35,11 @@ export const command = defineCommand({
       ui.out(...(await markdownTable(readState(root))));
       return 0;
     }
+    const hasNoLab = slug === undefined && startedLabs(root).length === 0;
+    if (hasNoLab && (await runningClusters(root)).length > 0) return showCluster(ui, root, {});
     const lab = await labOrLast(root, slug).load();
     const cluster = isOnServers(lab)
-      ? (await import('../servers/daemons.ts'))
-          .listClusters(root)
-          .find((candidate) => candidate.lab === lab.slug)
+      ? (await runningClusters(root)).find((candidate) => candidate.lab === lab.slug)
       : undefined;
     if (cluster === undefined) {
       await showProgress(ui, root, lab);
@@ -55,6 +55,9 @@ export const command = defineCommand({
     return exitCode;
   },
 });
+
+const runningClusters = async (root: string) =>
+  (await import('../servers/daemons.ts')).listClusters(root);
 
 async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
   const folder = startedFolder(root, lab);

@@ -53,7 +53,7 @@ export const command = defineCommand({
         const what = 'a healthy cluster has neither a scenario nor a seed';
         throw new UsageError({ what, todo: `lab up ${system} --healthy` });
       }
-      if (network === 'real' && !(await checkRealNetwork(ui, system))) return 3;
+      if (network === 'real' && !(await checkRealNetwork(ui))) return 3;
       return startCluster(ui, root, { healthy: system, network }, (state) =>
         describeHealthyCluster(ui, system, state),
       );
@@ -89,9 +89,9 @@ function parseNetwork(kind = 'proxy'): 'real' | undefined {
 }
 
 /** Whether this machine can build a real network. If not, prints why and what to do. */
-async function checkRealNetwork(ui: Ui, system: SystemName): Promise<boolean> {
+async function checkRealNetwork(ui: Ui): Promise<boolean> {
   const { networkObstacle } = await import('../../grader/servers/network/obstacle.ts');
-  const obstacle = system === 'cassandra' ? 'Cassandra is untested on it' : await networkObstacle();
+  const obstacle = await networkObstacle();
   if (obstacle === undefined) return true;
   ui.err(
     ...wrap(`lab: --network real cannot work here: ${obstacle}`, 80),

@@ -31,10 +31,13 @@ export function findLab(slug: string): CatalogEntry {
   });
 }
 
+export const startedLabs = (root: string): CatalogEntry[] =>
+  course.filter(({ slug }) => existsSync(workFolder(root, slug)));
+
 /** The lab that was named, or else the one last worked on, or else the only one started. */
 export function labOrLast(root: string, slug: string | undefined): CatalogEntry {
   if (slug !== undefined) return findLab(slug);
-  const started = course.filter((l) => existsSync(workFolder(root, l.slug)));
+  const started = startedLabs(root);
   const { last } = readState(root);
   const entry =
     started.find((l) => l.slug === last) ?? (started.length === 1 ? started[0] : undefined);

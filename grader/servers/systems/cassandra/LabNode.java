@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.cassandra.cql3.QueryProcessor;
 import org.apache.cassandra.cql3.UntypedResultSet;
 import org.apache.cassandra.db.ColumnFamilyStore;
@@ -47,9 +48,12 @@ public class LabNode extends CassandraDaemon {
     VirtualKeyspaceRegistry.instance.register(new VirtualKeyspace("lab", List.of(new Ring(), new LocalRows(), new Triggers())));
   }
 
+  /** Accepts only numeric addresses in this node's own subnet, so no name is ever looked up. */
   private static InetAddressAndPort addressOf(String text) {
+    String own = System.getProperty("lab.address");
+    String subnet = own.substring(0, own.lastIndexOf('.') + 1);
     try {
-      if (!text.matches("127\\.0\\.0\\.1:\\d+")) throw new UnknownHostException();
+      if (!text.matches(Pattern.quote(subnet) + "\\d{1,2}:\\d+")) throw new UnknownHostException();
       return InetAddressAndPort.getByName(text);
     } catch (UnknownHostException error) {
       throw new InvalidRequestException("\"" + text + "\" is no address of a node: lab.ring lists them");
