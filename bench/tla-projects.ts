@@ -7,7 +7,8 @@
  */
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { cutAtDepth, modelAt } from '../grader/tla/testing/models.ts';
 import { measurePair, printPairHeader } from './parts/tla-pair.ts';
 
 interface ProjectModel {
@@ -53,10 +54,11 @@ for (const [name, { path, depth, config }] of Object.entries(MODELS)) {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-project-'));
   try {
     cpSync(dirname(join(TLA_PROJECTS, path)), folder, { recursive: true, dereference: true });
-    const cut = `EXTENDS ${basename(path)}, Integers, TLC\nIsShallow == TLCGet("level") <= ${depth}`;
     const own = config ?? readFileSync(join(TLA_PROJECTS, `${path}.cfg`), 'utf8');
-    writeFileSync(join(folder, 'Cut.tla'), `---- MODULE Cut ----\n${cut}\n====\n`);
-    writeFileSync(join(folder, 'Cut.cfg'), `${own}\nCONSTRAINT IsShallow\nCHECK_DEADLOCK FALSE\n`);
+    const whole = modelAt(join(TLA_PROJECTS, `${path}.tla`), `${own}\nCHECK_DEADLOCK FALSE`);
+    const cut = cutAtDepth(whole, depth);
+    for (const file of [cut.specification, cut.config])
+      writeFileSync(join(folder, file.name), file.text);
     measurePair(name, folder, 'Cut.tla', 'Cut.cfg');
   } finally {
     rmSync(folder, { recursive: true });

@@ -1,25 +1,50 @@
-/** Models for tests and benchmarks: those in `testdata/`, and inline ones. */
+/** Models for tests and benchmarks: those in `testdata/`, other files, and inline ones. */
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { ROOT } from '../../os/root.ts';
 import type { ModelSources } from '../model.ts';
 import type { Source } from '../source.ts';
 
-/** @param path relative to `grader/tla/` */
-export const sourceAt = (path: string): Source => ({
+const readSource = (path: string): Source => ({
   name: basename(path),
-  text: readFileSync(join(ROOT, 'grader', 'tla', path), 'utf8'),
+  text: readFileSync(path, 'utf8'),
 });
 
-export function sampleModel(name: string, change = (config: string) => config): ModelSources {
-  const config = sourceAt(`testdata/${name}.cfg`);
+/** @param path relative to `grader/tla/` */
+export const sourceAt = (path: string): Source => readSource(join(ROOT, 'grader', 'tla', path));
+
+/** A `.tla` file with the text of a configuration. Its modules are in the same folder. */
+export function modelAt(path: string, config: string): ModelSources {
   return {
-    specification: sourceAt(`testdata/${name}.tla`),
-    config: { ...config, text: change(config.text) },
+    specification: readSource(path),
+    config: { name: `${basename(path, '.tla')}.cfg`, text: config },
     read(module) {
-      const path = `testdata/${module}.tla`;
-      return existsSync(join(ROOT, 'grader', 'tla', path)) ? sourceAt(path) : undefined;
+      const file = join(dirname(path), `${module}.tla`);
+      return existsSync(file) ? readSource(file) : undefined;
     },
+  };
+}
+
+export function sampleModel(name: string, change = (config: string) => config): ModelSources {
+  const path = join(ROOT, 'grader', 'tla', 'testdata', `${name}.tla`);
+  return modelAt(path, change(sourceAt(`testdata/${name}.cfg`).text));
+}
+
+/** Wraps a model of {@link modelAt} in a module `Cut`, whose constraint bounds the search. */
+export function cutAtDepth(
+  { specification, config, read }: ModelSources,
+  depth: number,
+): ModelSources {
+  const lines = [
+    '---- MODULE Cut ----',
+    `EXTENDS ${basename(specification.name, '.tla')}, Naturals, TLC`,
+    `IsShallow == TLCGet("level") <= ${depth}`,
+    '====',
+  ];
+  return {
+    specification: { name: 'Cut.tla', text: lines.join('\n') },
+    config: { name: 'Cut.cfg', text: `${config.text}\nCONSTRAINT IsShallow\n` },
+    read,
   };
 }
 

@@ -1,4 +1,4 @@
-/** Runs TLC on an inline model, for comparisons. `TLA2TOOLS_JAR` is its class path. */
+/** Runs TLC on a small model, for comparisons. `TLA2TOOLS_JAR` is its class path. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,8 @@ export function javaArguments(folder: string): string[] {
   ];
 }
 
-export function runTlc({ specification, config }: ModelSources): TlcMessage[] {
+/** @param library the folder of the modules that the specification extends */
+export function runTlc({ specification, config }: ModelSources, library = '.'): TlcMessage[] {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-tlc-'));
   try {
     for (const { name, text } of [specification, config]) writeFileSync(join(folder, name), text);
@@ -26,7 +27,13 @@ export function runTlc({ specification, config }: ModelSources): TlcMessage[] {
     const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx256m'];
     const { stdout, error } = spawnSync(
       'java',
-      [...quickStart, ...javaArguments(folder), '-tool', specification.name],
+      [
+        ...quickStart,
+        `-DTLA-Library=${library}`,
+        ...javaArguments(folder),
+        '-tool',
+        specification.name,
+      ],
       { cwd: folder, encoding: 'utf8', maxBuffer: 2 ** 28 },
     );
     if (error !== undefined) throw error;
