@@ -104,6 +104,42 @@ describe.each([
   });
 });
 
+test('an indeterminate dequeue may have taken either of two values whose enqueues end together', () => {
+  const history: Operation<QueueInput, { value: string | null }>[] = [
+    {
+      client: 'c1',
+      input: { kind: 'enqueue', value: 'stays' },
+      outcome: 'ok',
+      callAt: 0,
+      returnAt: 2,
+    },
+    {
+      client: 'c2',
+      input: { kind: 'enqueue', value: 'taken' },
+      outcome: 'ok',
+      callAt: 1,
+      returnAt: 2,
+    },
+    {
+      client: 'c2',
+      input: { kind: 'enqueue', value: 'seen' },
+      outcome: 'ok',
+      callAt: 2,
+      returnAt: 3,
+    },
+    { client: 'c3', input: { kind: 'dequeue' }, outcome: 'unknown', callAt: 4, returnAt: Infinity },
+    {
+      client: 'c1',
+      input: { kind: 'dequeue' },
+      outcome: 'ok',
+      output: { value: 'seen' },
+      callAt: 5,
+      returnAt: 6,
+    },
+  ];
+  expect(verifiedVerdict(queue, history, { direct: uniqueQueue })).toBe('ok');
+});
+
 test('a copy of a built-in model with another step gets the search', () => {
   const step: typeof queue.step = (state, input, output) =>
     input.kind === 'enqueue' && state.length === 1 ? undefined : queue.step(state, input, output);

@@ -139,12 +139,12 @@ function outOfOrder(items: readonly Item[], culprit: QueueOperation): QueueProof
       `${describe(culprit)} was over before ${describe(enqueue)} began.`;
     return { pattern: 'read-from-the-future', culprit, witnesses: [enqueue], sentence };
   }
-  const older = items.find(
-    (item) =>
-      isBefore(item.enqueue, enqueue) &&
-      (item.dequeue?.outcome === 'ok'
-        ? isBefore(culprit, item.dequeue)
-        : culprit.returnAt < dequeuedFrom(item)),
+  // Enqueues that returned at the same time could swap their indeterminate dequeues. So such an
+  // item is a witness only by strict times, which hold for all of them.
+  const older = items.find((item) =>
+    item.dequeue?.outcome === 'ok'
+      ? isBefore(item.enqueue, enqueue) && isBefore(culprit, item.dequeue)
+      : item.enqueue.returnAt < enqueue.callAt && culprit.returnAt < dequeuedFrom(item),
   );
   if (older === undefined) return undefined;
   return {
