@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { replay } from '../../grader/grading/replay.ts';
 import { asSimulated } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
@@ -56,4 +57,10 @@ test('the reference takes no old news of an incarnation that it has missed', {
     verdicts.push((await session.run(scenario, seed)).result.verdict);
   session.close();
   expect(verdicts).toEqual(Array(10).fill('passed'));
+});
+
+test('a newcomer that joins through a restarting member learns of the whole group', async () => {
+  const submission = solutionFolder('membership');
+  const { result } = await replay({ lab: 'membership', submission, scenario: 'H3', seed: 98 });
+  expect(result.verdict).toBe('passed');
 });
