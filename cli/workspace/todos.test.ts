@@ -16,4 +16,6 @@ test('markers come in the order of the parts, whatever their files are called', 
   const handout = 'Read `a.ts`.\n## Part F\nBegin with `b.ts`, then `a.ts`.';
   const files = todosIn(folder, outage, handout).map(({ file }) => file);
   expect(files).toEqual(['b.ts', 'b.ts', 'a.ts', 'a.ts']);
+  const withTable = '| `b.ts`, `a.ts` | F |\n## Part F\nRepair it.';
+  expect(todosIn(folder, outage, withTable).map(({ file }) => file)).toEqual(files);
 });

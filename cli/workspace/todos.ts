@@ -15,12 +15,14 @@ export const editableFilesIn = (folder: string, { given }: Pick<Lab, 'given'>): 
 
 /**
  * Sorted by part: `TODO(A)` before `TODO(B2)`. Markers that name no part come last. Within a part,
- * files come in the order in which that part of the handout names them.
+ * files come in the order in which that part of the handout names them, or else its introduction.
  */
 export function todosIn(folder: string, lab: LabOutline, handout = ''): LocatedTodo[] {
   const mentionOf = ({ file, target }: LocatedTodo) => {
-    const index = handout.indexOf(`\`${file}\``, handout.indexOf(`## Part ${target[0]}`));
-    return index < 0 ? handout.length : index;
+    const name = `\`${file}\``;
+    const inPart = handout.indexOf(name, handout.indexOf(`## Part ${target[0]}`));
+    if (inPart >= 0) return inPart;
+    return handout.length + (handout.includes(name) ? handout.indexOf(name) : handout.length);
   };
   const rankOf = ({ target }: Todo) => {
     const index = lab.parts.findIndex(({ id }) => target.startsWith(id));
