@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import mutants from '../../solutions/raft/mutants.ts';
+import { chooseRun } from '../runs/choose-run.ts';
 import { requireSolution } from '../workspace/root.ts';
 import { readState } from '../workspace/state.ts';
 import { command } from './hunt.ts';
@@ -69,6 +70,10 @@ test('a failure is explained, shrunk, and saved for watch mode', async () => {
   expect(readState(root).labs.raft?.failing).toEqual({
     H1: { seed: saved.seed, ruleId: saved.ruleId },
   });
+  // For a mutant nothing is saved, so its replay shrinks the run again.
+  const choice = { seed: saved.seed, shrunk: true };
+  const { shrunk } = await chooseRun('raft', 'H1', { ...choice, mutant: mutant?.name });
+  expect(shrunk?.plan).toEqual((await chooseRun('raft', 'H1', choice)).shrunk?.plan);
 });
 
 test('an invalid hunt is rejected with a suggestion', async () => {

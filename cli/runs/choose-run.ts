@@ -5,7 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { grade } from '../../grader/grading/grade.ts';
+import { grade, gradeSeed } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import {
   type OpenOptions,
@@ -115,7 +115,7 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
           description: `the schedule that broke this rule: ${saved.rule}`,
         }
       : choice.shrunk
-        ? await shrink(options)
+        ? await shrink(lab, scenario, options)
         : undefined;
   return { lab, scenario, options, command, shrunk };
 }
@@ -211,9 +211,12 @@ async function mutantOf(entry: CatalogEntry, name: string): Promise<Mutant> {
 /**
  * Shrinks a run that has no saved schedule. Shrinking is deterministic, so the result is the same.
  */
-async function shrink({ scenario, seed, ...rest }: RunOptions): Promise<ChosenRun['shrunk']> {
-  const report = await grade({ ...rest, only: [scenario], seeds: { list: [seed] }, jobs: 1 });
-  const shrunk = report.parts.flatMap((p) => p.scenarios)[0]?.shrunk;
+async function shrink(
+  lab: SimulatedLab,
+  scenario: Scenario,
+  options: RunOptions,
+): Promise<ChosenRun['shrunk']> {
+  const shrunk = (await gradeSeed(lab, { scenario, seed: options.seed }, options))?.shrunk;
   if (shrunk === undefined || !isShorter(shrunk)) return undefined;
   return { plan: shrunk.plan, description: describeShrinking(shrunk) };
 }

@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
 import { isOnServers, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
+import type { AnyScenario } from '../lab/scenario.ts';
 import { LanguageUnavailableError, languageOf } from '../languages/language.ts';
 import { decodeText } from '../os/files.ts';
 import { customLabDefinition } from '../os/paths.ts';
-import type { Report } from '../results/report.ts';
+import type { Report, ScenarioResult } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
 import { bootScript } from '../runners/simulation/open.ts';
 import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
@@ -21,6 +22,7 @@ import { loadSubmission } from '../submission/load.ts';
 import { problemReport } from './assemble.ts';
 import { gradeLoaded } from './grade-loaded.ts';
 import type { GradeOptions } from './options.ts';
+import { gradeScenario } from './scenario.ts';
 
 /**
  * Grades a submission. Never rejects for what a submission does; a submission that does not build
@@ -44,6 +46,25 @@ export async function grade(options: GradeOptions): Promise<Report> {
   const runner = await openRunner(lab, loaded, options);
   const readFile = (name: string) => readSmallFile(join(options.submission, name));
   return gradeLoaded(lab, { runner, hash: loaded.hash, readFile }, options);
+}
+
+/**
+ * Grades one seed of a scenario. That may be a hunt, which is in no part and so in no report.
+ * @returns undefined if the submission does not build
+ */
+export async function gradeSeed(
+  lab: Lab,
+  { scenario, seed }: { readonly scenario: AnyScenario; readonly seed: number },
+  options: Omit<GradeOptions, 'seeds'>,
+): Promise<ScenarioResult | undefined> {
+  const submission = await loadSubmission(lab, options.submission, options);
+  if ('problems' in submission) return undefined;
+  const runner = await openRunner(lab, submission.loaded, { ...options, jobs: 1 });
+  try {
+    return await gradeScenario(scenario, [seed], runner, { seeds: { list: [seed] } }, () => {});
+  } finally {
+    await runner.close();
+  }
 }
 
 /** Opens the runner for this kind of lab. The caller must close it. */
