@@ -116,3 +116,12 @@ describe('the page of concepts', () => {
     },
   );
 });
+
+test.for([
+  ['cassandra-repair', '`system_distributed` has three'],
+  ['redis-slots', '`CLUSTER MIGRATION IMPORT`'],
+  ['etcd-quorum', 'A cluster of three adds nobody'],
+  ['redis-sentinel', 'ten seconds old by default'],
+])('the handout of %s says where real clusters differ from the lab', ([slug, fact]) => {
+  expect(read(`labs/${slug}/README.md`).replaceAll(/\s+/g, ' ')).toContain(fact);
+});
