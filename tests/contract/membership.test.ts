@@ -59,7 +59,9 @@ test('the reference takes no old news of an incarnation that it has missed', {
   expect(verdicts).toEqual(Array(10).fill('passed'));
 });
 
-test('a newcomer that joins through a restarting member learns of the whole group', async () => {
+test('a newcomer that joins through a restarting member learns of the whole group', {
+  tags: ['long'],
+}, async () => {
   const submission = solutionFolder('membership');
   const { result } = await replay({ lab: 'membership', submission, scenario: 'H3', seed: 98 });
   expect(result.verdict).toBe('passed');
