@@ -46,7 +46,8 @@ for (const model of models) {
   const depth = (probe?.depth ?? 1) - (probe?.outcome.kind === 'undecided' ? 1 : 0);
   const sources = cutAtDepth(whole, Math.max(1, depth));
   const ours = answerOf(checkOrRefuse(sources));
-  const theirs = answerOf(summaryOf(runTlc(sources, resolve(dirname(path))), sources));
+  const summary = summaryOf(runTlc(sources, resolve(dirname(path))), sources);
+  const theirs = summary === undefined ? 'ended without a verdict' : answerOf(summary);
   if (ours === theirs) agreements++;
   const line = `${config} to depth ${depth}: ${ours}`;
   console.log(ours === theirs ? `✓ ${line}` : `✗ ${line}; TLC: ${theirs}`);
