@@ -408,6 +408,34 @@ test.each<[string, string | Buffer, string | CheckHistoryOptions, string]>([
     'kv',
     'violated',
   ],
+  [
+    'fields that cannot matter',
+    lines({ ...get(null), asked: undefined, acked: true, out: 'eth0' }),
+    'kv',
+    'ok',
+  ],
+  [
+    'a refusal as "output" beside "f"',
+    lines(put('1'), { ...refusedCas('1', '2'), answered: undefined, output: false }, get('2')),
+    'kv',
+    'violated',
+  ],
+  [
+    'a refusal as "answered" beside "input"',
+    lines(
+      put('1'),
+      { f: undefined, input: { kind: 'cas', key: 'x', from: '1', to: '2' }, answered: false },
+      get('2'),
+    ),
+    'kv',
+    'violated',
+  ],
+  [
+    'an argument as "input" beside "f"',
+    lines({ f: 'increment', asked: undefined, input: 5 }, { f: 'read', answered: 5 }),
+    'counter',
+    'ok',
+  ],
   ['gzip', gzipSync(log('0 write 1', '0 read nil → 2')), 'register', 'violated'],
   [
     'a cas with its key',

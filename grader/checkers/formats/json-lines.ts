@@ -7,7 +7,12 @@ import { Clock } from '../clock.ts';
 import { badField, spanOf } from '../validate.ts';
 import { FieldNames } from './field-names.ts';
 import { HistoryError } from './form.ts';
-import type { Annotation, RawOperation, Recording } from './recording.ts';
+import {
+  type Annotation,
+  type RawOperation,
+  type Recording,
+  WITHOUT_ARGUMENT,
+} from './recording.ts';
 
 /** Whether the first object of a file is in this format, and not one of Jepsen's events. */
 export function isJsonLine(first: unknown): boolean {
@@ -19,14 +24,20 @@ export function isJsonLine(first: unknown): boolean {
 
 export class JsonLines {
   readonly #clock = new Clock();
-  readonly #fieldNames = new FieldNames(['key', 'asked', 'answered', 'output']);
+  readonly #fieldNames = {
+    verbatim: new FieldNames(['key', 'output']),
+    withArgument: new FieldNames(['key', 'asked', 'answered']),
+    withoutArgument: new FieldNames(['key', 'answered']),
+  };
   readonly #operations: RawOperation[] = [];
   readonly #annotations: Annotation[] = [];
 
   /** @throws {HistoryError} */
   addMap(map: unknown, line: number): void {
     const fields: Record<string, unknown> = Object(map);
-    const { f, key, asked, answered, input, output, annotation } = fields;
+    const { f, key, input, asked = input, annotation } = fields;
+    // Either name serves for a result, so that a refusal under the other one is not ignored.
+    const { answered = fields.output, output = fields.answered } = fields;
     if (typeof annotation === 'string' && f === undefined && input === undefined) {
       const at = this.#clock.read(fields.at);
       if (at === undefined)
@@ -36,9 +47,9 @@ export class JsonLines {
     }
     const span = spanOf(fields, this.#clock);
     if (typeof span === 'string') throw new HistoryError(line, span);
-    this.#fieldNames.check(fields, line);
     const { client, outcome, callAt, returnAt } = span;
     if (f === undefined && input !== undefined) {
+      this.#fieldNames.verbatim.check(fields, line);
       if (key !== undefined && Object(input).key === undefined)
         throw new HistoryError(
           line,
@@ -54,6 +65,8 @@ export class JsonLines {
         isVerbatim: true,
       });
     } else if (typeof f === 'string') {
+      const form = WITHOUT_ARGUMENT.includes(f) ? 'withoutArgument' : 'withArgument';
+      this.#fieldNames[form].check(fields, line);
       this.#operations.push({ line, client, f, key, asked, answered, outcome, callAt, returnAt });
     } else throw new HistoryError(line, badField('f', f, 'what was done, such as "get"'));
   }

@@ -5,10 +5,7 @@
  */
 import { canonicalJson, quote, ValueInterner } from '../value.ts';
 import { HistoryError } from './form.ts';
-import type { RawOperation } from './recording.ts';
-
-/** The functions that take no argument. */
-const WITHOUT_ARGUMENT = ['read', 'get', 'acquire', 'release', 'dequeue', 'drain', 'delete'];
+import { type RawOperation, WITHOUT_ARGUMENT } from './recording.ts';
 
 const isPair = (value: unknown): value is [unknown, unknown] =>
   Array.isArray(value) && value.length === 2;

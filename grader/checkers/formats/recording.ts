@@ -1,6 +1,9 @@
 /** A history as it was read from a file, before a model interprets its values. */
 import type { Outcome } from '../history.ts';
 
+/** The functions that take no argument. */
+export const WITHOUT_ARGUMENT = ['read', 'get', 'acquire', 'release', 'dequeue', 'drain', 'delete'];
+
 /** Readers fill in and rewrite the fields in place, as a copy of a long history is costly. */
 export interface RawOperation {
   readonly line: number;
