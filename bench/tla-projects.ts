@@ -55,7 +55,9 @@ for (const [name, { path, depth, config }] of Object.entries(MODELS)) {
   try {
     cpSync(dirname(join(TLA_PROJECTS, path)), folder, { recursive: true, dereference: true });
     const own = config ?? readFileSync(join(TLA_PROJECTS, `${path}.cfg`), 'utf8');
-    const whole = modelAt(join(TLA_PROJECTS, `${path}.tla`), `${own}\nCHECK_DEADLOCK FALSE`);
+    // TLC refuses a second CHECK_DEADLOCK.
+    const rest = own.replace(/^CHECK_DEADLOCK\b.*?\b(TRUE|FALSE)\b/ms, '');
+    const whole = modelAt(join(TLA_PROJECTS, `${path}.tla`), `${rest}\nCHECK_DEADLOCK FALSE`);
     const cut = cutAtDepth(whole, depth);
     for (const file of [cut.specification, cut.config])
       writeFileSync(join(folder, file.name), file.text);

@@ -67,7 +67,7 @@ const QUORUM_MS = 500;
 const RESEND_MS = 120;
 const CALL_MS = 1000;
 const ENTRIES_PER_MESSAGE_MAX = 200;
-/** A message has at most 1 MiB, and a character up to three bytes. */
+/** A batch stays well below the 1 MiB that a message holds. */
 const CHARACTERS_PER_MESSAGE_MAX = 200_000;
 
 // ── What is remembered: the journal ─────────────────────────────────────────────────────────────
