@@ -30,6 +30,7 @@ it.each([
   ['Cardinality(SUBSET (1..40))', '1099511627776'],
   ['\\E S \\in SUBSET (1..60) : Cardinality(S) = 1', 'TRUE'],
   ['-1 \\in Nat \\cup {-1}', 'TRUE'],
+  ['<<2 % 9007199254740991, (-2) % 9007199254740991>>', '<<2, 9007199254740989>>'],
   // Arguments and LET definitions that are not needed are not evaluated.
   ['LET bad == 1 + "a" IN IF TRUE THEN 1 ELSE bad', '1'],
   ['LET Second(a, b) == b IN Second(1 + "a", 2)', '2'],

@@ -65,7 +65,8 @@ function divide(a: Value, b: Value): number {
 function modulo(a: Value, b: Value): number {
   if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('%', a, b);
   if (b <= 0) return fail(`% needs a positive number on its right, not ${b}`);
-  return (((a % b) + b) % b) + 0;
+  const remainder = a % b;
+  return remainder < 0 ? remainder + b : remainder + 0;
 }
 
 function power(a: Value, b: Value): number {
@@ -81,7 +82,7 @@ function negate(a: Value): number {
 
 function quotient(a: Value, b: Value): number {
   if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('/', a, b);
-  if (b !== 0 && a % b === 0) return a / b;
+  if (b !== 0 && a % b === 0) return a / b + 0;
   return fail(`${a} / ${b} is no integer, and there are no other numbers here`);
 }
 
