@@ -89,6 +89,13 @@ export class LockMonitor {
   /** Releases the lock, and checks that nothing is left of it. */
   async endRound(): Promise<void> {
     await this.release();
+    await this.expectNoOrphans();
+    this.#roundStart = this.#drill.record.length;
+  }
+
+  /** Checks that a free lock has no znodes. No call of the submission may be under way. */
+  async expectNoOrphans(): Promise<void> {
+    if (this.#holder) return;
     const children = await this.#admin.children(LOCK);
     this.#drill.expect(
       children.length === 0,
@@ -98,6 +105,5 @@ export class LockMonitor {
         'which request created that znode, and who was to delete it?',
       ),
     );
-    this.#roundStart = this.#drill.record.length;
   }
 }

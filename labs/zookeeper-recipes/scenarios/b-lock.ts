@@ -129,6 +129,8 @@ const losses: ServerScenario<'zookeeper'> = {
             lose(() => lock.tryAcquire(rival)),
             () => lock.release(),
           );
+          // The next acquire could adopt an orphan, and be blamed for its old token.
+          await lock.expectNoOrphans();
           if (lost === 'reply') await lock.tryAcquire(client);
           await lock.endRound();
         });
