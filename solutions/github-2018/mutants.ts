@@ -319,6 +319,12 @@ export default defineMutants([
     replace:
       'answering.map(({ sourceSilentMs }) => sourceSilentMs).sort((a, b) => a - b)[answering.length >> 1] ?? 0',
   }),
+  mutate('promotes-without-candidate', {
+    bug: 'The failover assumes that some replica answers, and crashes the controller when none does.',
+    killedBy: 'F8',
+    find: 'if (best !== undefined) await',
+    replace: 'await',
+  }),
   mutate('waits-for-the-whole-west', {
     bug: 'Nobody is promoted unless both databases in the West have confirmed that the primary is gone.',
     killedBy: 'F11',

@@ -129,7 +129,7 @@ export function flappingNetwork(cluster: RegionCluster): void {
 
 /**
  * Only the controller cannot reach the primary: everybody else can. Later, one replica in the West
- * loses the primary too.
+ * loses the primary too. In the end the controller reaches no database that it could promote.
  */
 export function controllerCutOff(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
@@ -150,4 +150,8 @@ export function controllerCutOff(cluster: RegionCluster): void {
     'While its neighbours hear the primary, one replica that does not is',
   );
   expectHarmlessCut(cluster, regions);
+  regions.crash(regions.west);
+  regions.cutEast(CROSS_REGION_FAILOVER_MS);
+  runChecked(cluster, regions, CROSS_REGION_FAILOVER_MS);
+  expectRejoined(cluster, regions);
 }
