@@ -121,7 +121,7 @@ export class StoreWorkload {
    */
   commitOnSlowestClock(node: NodeId): void {
     // The wall clock is rounded down, so its interval ends earliest just before it ticks.
-    const uncertaintyMs = (this.#cluster.nowMs % 1) + 0.01;
+    const uncertaintyMs = ((this.#cluster.epochMs + this.#cluster.nowMs) % 1) + 0.01;
     this.synchronise(node, -uncertaintyMs, uncertaintyMs);
     this.commit(node, keyOn(node));
   }
