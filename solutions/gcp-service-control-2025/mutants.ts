@@ -306,6 +306,12 @@ export default defineMutants([
     find: 'this.#perMinute.get(policy);',
     replace: 'this.#perMinute.get(policy) ?? Math.min(...this.#perMinute.values());',
   }),
+  mutateCheck('borrows-from-nobody', {
+    bug: 'A policy that was never valid gets the highest of the other quotas, even if there is none.',
+    killedBy: 'F9',
+    find: 'this.#perMinute.get(policy);',
+    replace: 'this.#perMinute.get(policy) ?? Math.max(...this.#perMinute.values());',
+  }),
   {
     name: 'frozen-while-one-is-blank',
     bug: 'While one policy is blank, no change of another is trusted.',

@@ -42,16 +42,20 @@ function quickCorrections(cluster: Cluster<ServiceControlContract>): void {
     correct(cluster, { row: 19, quota: 'blank', to, afterMs: JUDGED_WITHIN_MS });
 }
 
-/** Most policies are blank at once, and tasks start meanwhile. */
+/** Most policies are blank at once, in the end all of them, and tasks start meanwhile. */
 function mostlyBlank(cluster: Cluster<ServiceControlContract>): void {
   const region = watchedRegion(cluster);
-  for (let row = 0; row < 15; row++) {
+  const setBlank = (row: number) => {
     region.setBlank(row);
     cluster.run(JUDGED_WITHIN_MS);
-  }
+  };
+  for (let row = 0; row < 15; row++) setBlank(row);
   crash(cluster, { tasks: 10, withinMs: USUAL.withinMs });
   write(cluster, { row: 14, quota: 0 });
   write(cluster, { row: 19, quota: 5000 });
+  write(cluster, { row: 17, quota: 0 });
+  for (const row of [14, 17, 15, 16, 18, 19]) setBlank(row);
+  crash(cluster, { tasks: 1, withinMs: USUAL.withinMs });
 }
 
 export const POLICY_SERIES = [blanksAndLimits, quickCorrections, mostlyBlank];
