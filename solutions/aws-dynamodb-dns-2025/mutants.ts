@@ -389,4 +389,16 @@ export default defineMutants([
     find: 'const plan of plans',
     replace: 'const plan of plans.slice(0, 2)',
   }),
+  mutate('condition-alone', {
+    bug: 'Clean-up goes by age alone, even after a round whose changes were refused.',
+    killedBy: 'F10',
+    find: ', ...inUse',
+    replace: '',
+  }),
+  mutate('repair-is-not-awaited', {
+    bug: 'A repair is not awaited, so nothing catches its error when it gets no answer.',
+    killedBy: 'F12',
+    find: REPAIR_CALL,
+    replace: REPAIR_CALL.replace('await', 'void'),
+  }),
 ]);

@@ -43,11 +43,6 @@ const variants: readonly Variant[] = [
     edit: [edit('const GENERATIONS_KEPT = 10;', 'const GENERATIONS_KEPT = 20;')],
   },
   {
-    name: 'condition-alone',
-    what: 'Clean-up does not look at what is in use: with conditions, no endpoint goes back anyway.',
-    edit: [edit(', ...inUse', '')],
-  },
-  {
     name: 'spares-what-it-read',
     what: 'Clean-up spares just the plans that endpoints had in this round.',
     edit: [edit(', ...inUse)', ') && !inUse.has(plan)')],

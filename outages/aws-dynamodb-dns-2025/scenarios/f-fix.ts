@@ -13,7 +13,7 @@ import {
   watchRecords,
 } from '../checks/records.ts';
 import type { DnsCluster } from '../checks/types.ts';
-import { stallDuringHandovers } from './f-handovers.ts';
+import { awaitCall, stallDuringHandovers } from './f-handovers.ts';
 
 const WARM_UP_MS = 60_000;
 const QUIET_MS = 300_000;
@@ -28,6 +28,8 @@ const STALLS = 8;
 const OUTDATED_AFTER_MS = 42_000;
 /** Within this time a new plan is published, and an enactor sees it. */
 const NEXT_PLAN_MS = 10_000;
+/** In this time an enactor that continues can read a record and change it. */
+const REMOVAL_DELAY_MS = 400;
 
 const READ_METHODS = new Set(['plans', 'record', 'lease']);
 export const isRead = ({ method }: WireMessage) => READ_METHODS.has(method);
@@ -81,7 +83,30 @@ export function survivesLongStall(cluster: DnsCluster): void {
   const stall = () => control.stall('e1', forMs);
   control.beforeReply('e1', cluster.draw.int(1, REPLIES_MAX), isAny, stall);
   cluster.run(forMs + OBSERVE_AFTER_MS + 30_000);
+  stallUntilRemoval(cluster, control);
   stallManyTimes(cluster, control);
+}
+
+/**
+ * An enactor reads the plans, and continues just before the newest of them is removed, however few
+ * a repair keeps. The delay of the removal simulates a short pause of its sender.
+ */
+function stallUntilRemoval(cluster: DnsCluster, control: ControlPlane): void {
+  const late = awaitCall(cluster, 'plans', { isLost: false });
+  if (late === undefined) return;
+  const plan = control.newestPlan;
+  cluster.markChart(`${late} stalls`);
+  cluster.pause(late);
+  let isRemoving = false;
+  cluster.filter(({ kind, method, args }) => {
+    if (kind !== 'request' || method !== 'remove' || Object(args).plan !== plan) return undefined;
+    isRemoving = true;
+    return REMOVAL_DELAY_MS;
+  });
+  cluster.runUntil(() => isRemoving, LOST_MS);
+  cluster.markChart(`${late} goes on`);
+  cluster.resume(late);
+  cluster.run(NEXT_PLAN_MS);
 }
 
 /** Two enactors pause, at different points and for different times. */
@@ -182,14 +207,38 @@ export function survivesWithoutPlanner(cluster: DnsCluster): void {
 export function catchesUp(cluster: DnsCluster): void {
   const control = watchRecords(cluster);
   cluster.run(OBSERVE_AFTER_MS);
-  cluster.markChart('all enactors are killed');
-  for (const enactor of control.enactors) cluster.crash(enactor);
-  allowCatchingUp(cluster, QUIET_MS);
-  cluster.run(QUIET_MS);
+  runWithoutEnactors(cluster, control);
   cluster.markChart('all enactors start again');
   for (const enactor of control.enactors) cluster.restart(enactor);
   cluster.run(STALE_MAX_MS + OBSERVE_AFTER_MS);
   deleteAndAwaitRepair(cluster, control);
+  deleteWhileCatchingUp(cluster, control);
+}
+
+function runWithoutEnactors(cluster: DnsCluster, control: ControlPlane): void {
+  cluster.markChart('all enactors are killed');
+  for (const enactor of control.enactors) cluster.crash(enactor);
+  allowCatchingUp(cluster, QUIET_MS);
+  cluster.run(QUIET_MS);
+}
+
+/** The new plan is deleted once one endpoint has it, so the others keep a very old one. */
+function deleteWhileCatchingUp(cluster: DnsCluster, control: ControlPlane): void {
+  runWithoutEnactors(cluster, control);
+  cluster.markChart('e1 starts again');
+  cluster.restart('e1');
+  let hasChanged = false;
+  cluster.onEmit((...[, name]) => {
+    hasChanged ||= name === 'changed';
+  });
+  cluster.runUntil(() => hasChanged, STALE_MAX_MS);
+  control.deletePlanInUse();
+  // A second enactor could move the endpoints on by chance, so the others come after this round.
+  allowCatchingUp(cluster, NEXT_PLAN_MS);
+  cluster.run(NEXT_PLAN_MS);
+  cluster.markChart('the other enactors start again');
+  for (const enactor of control.enactors) if (!cluster.isUp(enactor)) cluster.restart(enactor);
+  cluster.run(STALE_MAX_MS + 1000);
 }
 
 function deleteAndAwaitRepair(cluster: DnsCluster, control: ControlPlane): void {
@@ -229,6 +278,8 @@ export function survivesLostCalls(cluster: DnsCluster): void {
   lose(`changes of ${endpoint}`, STALE_MAX_MS, isLostChange);
   cluster.run(STALE_MAX_MS);
   deleteAndAwaitRepair(cluster, control);
+  control.deletePlanInUse();
+  lose('repairs', NEXT_PLAN_MS, ({ args }) => Object(args).repair === true);
 }
 
 function stopPlannerAfterNextPlan(cluster: DnsCluster, control: ControlPlane, forMs: number): void {

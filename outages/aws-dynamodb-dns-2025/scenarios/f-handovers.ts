@@ -31,7 +31,7 @@ export function stallDuringHandovers(cluster: DnsCluster, control: ControlPlane)
 }
 
 /** Runs until some enactor has sent such a request, and returns that enactor. */
-function awaitCall(cluster: DnsCluster, method: string, { isLost }: { isLost: boolean }) {
+export function awaitCall(cluster: DnsCluster, method: string, { isLost }: { isLost: boolean }) {
   let caller: string | undefined;
   cluster.filter((message) => {
     if (caller !== undefined || message.kind !== 'request' || message.method !== method)
