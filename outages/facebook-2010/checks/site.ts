@@ -285,8 +285,11 @@ export class Site {
     if (name === 'removed' && event.value !== null && isValid(event.value))
       this.#validValuesRemoved++;
     if (name === 'removed') this.#cached.delete(event.key);
-    if (name === 'filled' && event.value !== null)
-      this.#cached.set(event.key, { value: event.value, by: event.by });
+    if (name === 'filled') {
+      // A repair may write the `undefined` of a failed query, which leaves the key empty.
+      if (event.value) this.#cached.set(event.key, { value: event.value, by: event.by });
+      else this.#cached.delete(event.key);
+    }
     if (name !== 'page') return;
     this.#pages++;
     const { key, value } = event;
