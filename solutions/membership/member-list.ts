@@ -51,6 +51,11 @@ export class MemberList {
     return [this.#own, ...this.#others.values()];
   }
 
+  /** The number of other members, in any state. */
+  get size(): number {
+    return this.#others.size;
+  }
+
   of(member: NodeId): Update | undefined {
     return this.#others.get(member);
   }

@@ -264,9 +264,8 @@ export default defineMutants([
     bug: 'A member that is back is not told that it was declared dead, so it does not refute that (memberlist#311).',
     killedBy: 'B6',
     common: true,
-    find: '(updates) => [\n      ...this.#members.apply(updates),\n      ...this.#members.piggyback(),\n    ]',
-    replace:
-      '(updates, from) =>\n      [...this.#members.apply(updates), ...this.#members.piggyback()].filter(({ of }) => of !== from)',
+    find: '[...corrections, ...this.#members.piggyback()]',
+    replace: '[...corrections, ...this.#members.piggyback()].filter(({ of }) => of !== from)',
   }),
   member('suspicions-time-out-in-a-pause', {
     bug: 'After a long pause all suspicions time out, though no refutation could be received in it.',
@@ -471,6 +470,12 @@ export default defineMutants([
     killedBy: 'C11',
     find: 'shuffled(this.#node.peers)',
     replace: 'shuffled(this.#node.peers.slice(0, 3))',
+  }),
+  member('first-list-is-trusted', {
+    bug: 'A newcomer fetches the list once, perhaps from a peer that has just restarted and knows few members.',
+    killedBy: 'C11',
+    find: 'if (listSize > this.#members.size) void this.#fetchUnknownMembers(from);',
+    replace: '',
   }),
   member('leave-joins-first', {
     bug: 'leave first fetches the list of members from a peer, which may take any time.',

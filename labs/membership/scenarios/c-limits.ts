@@ -10,6 +10,10 @@ import { changingGroupSwarm } from '../checks/swarms.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { AGREE_MS } from '../contract.ts';
 
+const SMALL_GROUP = { n: 5, j: 3 };
+/** In a group of this size, a newcomer cannot wait until each member has pinged it. */
+const LARGE_GROUP = { n: 2, j: 26 };
+
 export const limits: readonly Scenario<MembershipContract>[] = [
   {
     id: 'C9',
@@ -34,10 +38,14 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     id: 'C11',
     title: 'newcomers join while their peers crash, and are members like all others',
     points: 2,
-    nodes: { n: 5, j: 3 },
-    seeds: SCRIPTED,
+    nodes: SMALL_GROUP,
+    sizes: [SMALL_GROUP, SMALL_GROUP, SMALL_GROUP, LARGE_GROUP],
+    seeds: { test: 4, grade: 12 },
     lookAt: 'on which single member, or single message, does the joining depend?',
-    run: runJoinsUnderFaults,
+    run(cluster) {
+      if (cluster.nodes.length > LARGE_GROUP.j) runJoinThroughRestartedPeer(cluster);
+      else runJoinsUnderFaults(cluster);
+    },
   },
   {
     id: 'C12',
@@ -142,4 +150,25 @@ function runJoinsUnderFaults(cluster: MembershipCluster): void {
   // The newcomers go on without any of their peers.
   group.expectCrashDetected(...peers);
   group.expectCrashDetected(j2);
+}
+
+/** j1 reaches only n1, which has just restarted, and which crashes before it knows the group. */
+function runJoinThroughRestartedPeer(cluster: MembershipCluster): void {
+  const { n1, j1 } = cluster.ids;
+  const group = groupOf(cluster);
+  group.holdBackNewcomers();
+  cluster.run(1000);
+  for (const node of without(cluster.nodes.filter(isNewcomer), j1)) {
+    cluster.restart(node);
+    cluster.run(50);
+  }
+  // The gossip about these newcomers dies down.
+  group.expectStableAgreement();
+  cluster.crash(n1);
+  group.partition([n1, j1], without(cluster.nodes, n1, j1));
+  cluster.restart(n1);
+  cluster.restart(j1);
+  cluster.run(2000);
+  group.heal();
+  group.expectCrashDetected(n1);
 }
