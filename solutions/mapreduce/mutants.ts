@@ -578,6 +578,12 @@ export default defineMutants([
     replace:
       "    if (phase === 'map') await this.#journal.add({ mapped: source });\n    else void this.#commit(source).then(() => this.#journal.add({ chosen: source }));",
   }),
+  coordinator('report-before-recovery', {
+    bug: 'A report that comes again before the journal is read is refused, so its worker removes the chosen draft.',
+    killedBy: 'D1',
+    find: 'await this.#ready;\n      return this.#onReport',
+    replace: 'return this.#onReport',
+  }),
   coordinator('done-job-is-repaired', {
     bug: 'After a restart the coordinator finds that the outputs of its last job are gone, and makes them again.',
     killedBy: 'D6',

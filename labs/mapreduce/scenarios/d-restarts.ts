@@ -17,6 +17,7 @@ import {
 import { expectTwoJobsDone } from '../checks/next-job.ts';
 import { RANDOM, SWARM_SEEDS } from '../checks/seeds.ts';
 import { defaultInputs } from '../checks/submitted-jobs.ts';
+import { runUntilStep } from '../checks/task-steps.ts';
 import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
 import { withWorkers, workersOf } from '../checks/workers.ts';
 import { runZombieRace, ZOMBIE_RACES } from '../checks/zombie-races.ts';
@@ -57,6 +58,14 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
       crashes.crashInWrite(50);
       cluster.run(1000);
     }
+  },
+  function withRepeatedReports(cluster, crashes) {
+    jobClient(cluster).submit({ words: defaultInputs(4), reduces: 3 });
+    runUntilStep(cluster, 'reduce ends');
+    cluster.note(`all that ${COORDINATOR} sends is lost, until it crashes`);
+    cluster.filter(({ from }) => (from === COORDINATOR ? 'drop' : undefined));
+    cluster.run(100);
+    crashes.crashAndHoldMessages(700);
   },
   function duringRecovery(cluster, crashes) {
     runIntoJob(cluster);
