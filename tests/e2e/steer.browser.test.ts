@@ -1,6 +1,6 @@
 /** The page of `lab steer` as a student uses it: the real command, a browser, and an editor. */
 import { once } from 'node:events';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Browser, Page } from 'playwright-core';
@@ -154,8 +154,15 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
     await sees(MARKUP);
     expect(await steering().locator('img').count()).toBe(0);
     writeFileSync(file, source);
-    await sees('1. pay on s1');
-    await button('Forward').click();
+    await steering().getByText(MARKUP).first().waitFor({ state: 'detached' });
+    await isAtStep(1);
+  });
+
+  test('a move is not lost when a file is saved during it', async () => {
+    // The move's request gets no reply, so only the run after the save can reach step 2.
+    await page.route('**/play', () => {}, { times: 1 });
+    await Promise.all([page.waitForRequest('**/play'), button('Forward').click()]);
+    appendFileSync(workFile('payments', 'payments.ts'), '// saved\n');
     await isAtStep(2);
   });
 

@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { SteeringScript, SteeringStep } from '../../../lab/steering-script.ts';
 import type { BuildProblem } from '../../../results/report.ts';
-import { historyOf, type SteeringHistory } from '../../../steering/history.ts';
+import { historyOf, type SteeringHistory, withStep } from '../../../steering/history.ts';
 import { goTo, type SteeringState, takeStep } from '../../../steering/navigation.ts';
 import type { SteeredProgram, SteeringBackend, SteeringFrame } from '../../steering.ts';
 import { messageOf } from '../loading.tsx';
@@ -30,7 +30,8 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
   const [state, setState] = useState<PageState>();
   const [failure, setFailure] = useState<unknown>();
   const [isBusy, setBusy] = useState(false);
-  const latestMove = useRef(0);
+  /** The move that is being played. An edit meanwhile plays its target again, so it is not lost. */
+  const pending = useRef<{ readonly target: SteeringHistory }>();
   const key = `faultlab steering ${JSON.stringify([program.lab, script])}`;
 
   async function play(each: SteeringScript): Promise<SteeringFrame> {
@@ -40,11 +41,13 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
   }
 
   /** If moves overlap, the one that began last counts. */
-  async function apply(move: Promise<PageState>): Promise<void> {
-    const number = ++latestMove.current;
+  async function apply(target: SteeringHistory, move: Promise<PageState>): Promise<void> {
+    const own = { target };
+    pending.current = own;
     setBusy(true);
     const [result] = await Promise.allSettled([move]);
-    if (number !== latestMove.current) return;
+    if (pending.current !== own) return;
+    pending.current = undefined;
     setBusy(false);
     setFailure(result.status === 'rejected' ? result.reason : undefined);
     if (result.status === 'rejected') return;
@@ -52,11 +55,11 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
     storeHistory(key, result.value.history);
   }
 
-  const move = (history: SteeringHistory) => void apply(goTo(play, script, history));
-  useEffect(
-    () => move(state?.history ?? storedHistory(key) ?? historyOf(script.steps)),
-    [revision],
-  );
+  const move = (history: SteeringHistory) => void apply(history, goTo(play, script, history));
+  useEffect(() => {
+    const current = pending.current?.target ?? state?.history;
+    move(current ?? storedHistory(key) ?? historyOf(script.steps));
+  }, [revision]);
 
   return {
     state,
@@ -67,7 +70,8 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
     move,
     /** A choice during a move is ignored, because it was made on a state that is about to change. */
     take(step: SteeringStep): void {
-      if (state !== undefined && !isBusy) void apply(takeStep(play, state, step));
+      if (state !== undefined && !isBusy)
+        void apply(withStep(state.history, step), takeStep(play, state, step));
     },
   };
 }
