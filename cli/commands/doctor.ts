@@ -10,7 +10,7 @@ import { languageOf, languagesOf } from '../../grader/languages/language.ts';
 import { makeFolders } from '../../grader/os/files.ts';
 import { WORKER_FILE } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { platformObstacle } from '../../grader/servers/backend.ts';
+import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
 import {
   type Backend,
   describeCapabilities,
@@ -169,9 +169,9 @@ async function tryLab(ui: Ui, lab: ServerLab): Promise<boolean> {
 
 async function showServers(ui: Ui): Promise<void> {
   const { green, yellow, bold } = ui.style.colours;
-  const obstacle = platformObstacle();
-  if (obstacle !== undefined) {
-    ui.out(...formatCheck(yellow('-'), 'Servers', obstacle, 10));
+  const reason = whyPlatformUnsupported();
+  if (reason !== undefined) {
+    ui.out(...formatCheck(yellow('-'), 'Servers', reason, 10));
     return;
   }
   const { supportsMountNamespaces } = await import(

@@ -5,7 +5,7 @@ import {
   GRADESCOPE_DEFAULTS,
   GRADESCOPE_SEEDS_MAX,
   gradescopeFiles,
-  gradescopeObstacle,
+  whyNotOnGradescope,
 } from '../../grader/authoring/gradescope.ts';
 import { parseSeedSet, type SeedSet } from '../../grader/grading/seed-set.ts';
 import { isOnServers } from '../../grader/lab/lab.ts';
@@ -68,9 +68,9 @@ export const command = defineCommand({
       throw new UsageError({ what: `${JSON.stringify(out)} already exists`, todo: 'give --out' });
     }
     const lab = await findLab(slug).load();
-    const obstacle = gradescopeObstacle(lab);
-    if (obstacle !== undefined) {
-      const what = `${slug} cannot be graded on Gradescope: ${obstacle}`;
+    const reason = whyNotOnGradescope(lab);
+    if (reason !== undefined) {
+      const what = `${slug} cannot be graded on Gradescope: ${reason}`;
       const todo = 'download the submissions, and grade them with lab batch';
       throw new UsageError({ what, todo });
     }

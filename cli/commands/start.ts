@@ -9,7 +9,7 @@ import { goVersion } from '../../grader/languages/go/build.ts';
 import { entryIn, type Language, languageOf } from '../../grader/languages/language.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { installedIn } from '../../grader/os/root.ts';
-import { platformObstacle } from '../../grader/servers/backend.ts';
+import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { entryLines, type Ui } from '../terminal/ui.ts';
@@ -38,8 +38,8 @@ function helpLineFor(lab: Lab, folder: string, command: string): string {
 }
 
 /** Why the lab cannot be tested on this machine, if that is so. */
-async function obstacleTo(lab: Lab, language?: Language): Promise<string | undefined> {
-  if (language !== 'go') return isOnServers(lab) ? platformObstacle() : undefined;
+async function whyNotRunnable(lab: Lab, language?: Language): Promise<string | undefined> {
+  if (language !== 'go') return isOnServers(lab) ? whyPlatformUnsupported() : undefined;
   return goVersion().then(
     () => undefined,
     ({ message }: Error) => message,
@@ -114,8 +114,8 @@ export const command = defineCommand({
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );
-    const obstacle = await obstacleTo(lab, language);
-    if (obstacle !== undefined) ui.out(...entryLines('but', obstacle));
+    const reason = await whyNotRunnable(lab, language);
+    if (reason !== undefined) ui.out(...entryLines('but', reason));
     if (missingLabs.length > 0) {
       const hasReferences = missingLabs.every((dependency) =>
         existsSync(solutionFolder(dependency)),

@@ -8,7 +8,7 @@ import { isOnServers } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { DaemonOptions } from '../../grader/runners/servers/daemon-protocol.ts';
-import { platformObstacle } from '../../grader/servers/backend.ts';
+import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
 import { CLIENTS_ADDRESS } from '../../grader/servers/network/namespaces.ts';
 import {
   isSystemName,
@@ -90,11 +90,11 @@ function parseNetwork(kind = 'proxy'): 'real' | undefined {
 
 /** Whether this machine can build a real network. If not, prints why and what to do. */
 async function checkRealNetwork(ui: Ui): Promise<boolean> {
-  const { networkObstacle } = await import('../../grader/servers/network/obstacle.ts');
-  const obstacle = await networkObstacle();
-  if (obstacle === undefined) return true;
+  const { whyNetworkUnsupported } = await import('../../grader/servers/network/support.ts');
+  const reason = await whyNetworkUnsupported();
+  if (reason === undefined) return true;
   ui.err(
-    ...wrap(`lab: --network real cannot work here: ${obstacle}`, 80),
+    ...wrap(`lab: --network real cannot work here: ${reason}`, 80),
     '  do: without that option, the fault cut partitions a cluster',
   );
   return false;
@@ -117,9 +117,9 @@ async function startCluster(
   options: DaemonOptions,
   describe: (state: RunningCluster) => Promise<string[]>,
 ): Promise<number> {
-  const obstacle = platformObstacle();
-  if (obstacle !== undefined) {
-    ui.err(...wrap(`lab: ${obstacle}`, 80));
+  const reason = whyPlatformUnsupported();
+  if (reason !== undefined) {
+    ui.err(...wrap(`lab: ${reason}`, 80));
     return 3;
   }
   const name = 'healthy' in options ? options.healthy : options.lab;

@@ -47,8 +47,11 @@ function nodeLines({ id, status, state, nextTimerMs, cutFrom }: NodeView): strin
   return beside(`  ${id.padEnd(3)} `, facts.join(' ') || 'up');
 }
 
-function messageLine({ address, name, summary, isCopy, obstacle }: MessageView, i: number): string {
-  const remarks = [...(isCopy ? ['copy'] : []), ...(obstacle ? [obstacle] : [])];
+function messageLine(
+  { address, name, summary, isCopy, whyUndeliverable }: MessageView,
+  i: number,
+): string {
+  const remarks = [...(isCopy ? ['copy'] : []), ...(whyUndeliverable ? [whyUndeliverable] : [])];
   const remark = remarks.length > 0 ? `(${remarks.join('; ')}) ` : '';
   return truncate(
     `${String(i + 1).padStart(4)}  ${address.from} → ${address.to} ${name} ${remark}${summary}`,

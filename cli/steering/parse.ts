@@ -24,11 +24,11 @@ export interface Verb {
   /** Its arguments, as `help` shows them. Optional ones are in brackets, and `…` takes many. */
   readonly usage: string;
   readonly help: string;
-  readonly parse: (words: Words) => Input;
+  readonly parse: (words: WordReader) => Input;
 }
 
 /** The arguments of one line. Each method takes some, and the line must not have more. */
-class Words {
+class WordReader {
   readonly #rest: string[];
   readonly #verb: Verb;
   readonly #view: SteeringView;
@@ -89,7 +89,7 @@ export function parseLine(line: string, view: SteeringView): Input | undefined {
     const allowed = verbs.map(({ name }) => name);
     throw new UsageError({ what, value: first, allowed, todo: 'help' });
   }
-  const words = new Words(rest, verb, view);
+  const words = new WordReader(rest, verb, view);
   const input = verb.parse(words);
   return words.isEmpty
     ? input
@@ -98,7 +98,7 @@ export function parseLine(line: string, view: SteeringView): Input | undefined {
 
 const stepVerb = (
   [name, usage, help]: readonly [string, string, string],
-  parse: (words: Words) => SteeringStep,
+  parse: (words: WordReader) => SteeringStep,
 ): Verb => ({ name, usage, help, parse: (words) => ({ kind: 'step', step: parse(words) }) });
 
 const HELP = {
@@ -114,7 +114,7 @@ const HELP = {
 
 /** All that can be typed in this run. */
 export function verbsOf(view: SteeringView): Verb[] {
-  const ms = (words: Words) => words.number('a time in ms', STEP_MS_MAX);
+  const ms = (words: WordReader) => words.number('a time in ms', STEP_MS_MAX);
   const timer = stepVerb(
     ['timer', '<node>', 'time passes on one node, until it acts'],
     (words) => ({
@@ -195,7 +195,7 @@ function goalVerb({ name: goal, text, nodes }: GoalView): Verb {
   }));
 }
 
-const countIn = (words: Words) =>
+const countIn = (words: WordReader) =>
   words.isEmpty ? 1 : words.number('a number of steps', STEPS_MAX);
 
 const plainVerb = (name: 'steps' | 'show' | 'help' | 'quit', help: string): Verb => ({

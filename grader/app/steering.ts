@@ -20,7 +20,7 @@ export interface SteeredProgram extends Pick<SteeringOptions, 'solution' | 'muta
   readonly lab: string;
 }
 
-export interface SteeringBeginning extends Omit<SteeringOptions, 'solution' | 'mutant'> {
+export interface SteeringStartOptions extends Omit<SteeringOptions, 'solution' | 'mutant'> {
   readonly run?: RunChoice | undefined;
   /** The index of an event of that run. */
   readonly event?: number | undefined;
@@ -28,7 +28,7 @@ export interface SteeringBeginning extends Omit<SteeringOptions, 'solution' | 'm
 
 /** A method rejects with an error whose message can be shown to the student. */
 export interface SteeringBackend {
-  start(program: SteeredProgram, beginning: SteeringBeginning): Promise<Built<SteeringStart>>;
+  start(program: SteeredProgram, beginning: SteeringStartOptions): Promise<Built<SteeringStart>>;
   play(program: SteeredProgram, script: SteeringScript): Promise<Built<SteeringFrame>>;
   /** Adds it to the student's own scenarios, and returns its id and the name of the file. */
   save(lab: string, scenario: SteeredScenario): Promise<{ id: string; file: string }>;

@@ -6,7 +6,7 @@ import { loadLab } from '../lab/load.ts';
 import { ROOT, solutionFolder } from '../os/paths.ts';
 import { deadLinks } from '../testing/links.ts';
 import { type CourseExportOptions, studentFiles } from './export.ts';
-import { gradescopeFiles, gradescopeObstacle } from './gradescope.ts';
+import { gradescopeFiles, whyNotOnGradescope } from './gradescope.ts';
 
 test('students get all that their labs import, and the hints on rules that labs share', () => {
   const files = studentFiles({ labs: ['raft', 'kv-raft', 'aws-dynamodb-2015'], references: [] });
@@ -74,6 +74,6 @@ test.each([
   ['postgres-disk-full', 'an autograder may not mount the small disks that this lab fills'],
   ['etcd-lock', 'its Ubuntu has an etcd that is too old'],
   ['kafka-once', 'a cluster of Kafka needs more memory than an autograder has'],
-])('what keeps %s from Gradescope: %s', async (slug, obstacle) => {
-  expect(gradescopeObstacle(await loadLab(slug))).toBe(obstacle);
+])('what keeps %s from Gradescope: %s', async (slug, reason) => {
+  expect(whyNotOnGradescope(await loadLab(slug))).toBe(reason);
 });

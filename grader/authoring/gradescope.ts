@@ -18,7 +18,7 @@ export const GRADESCOPE_SEEDS_MAX: ReadonlyMap<string, number> = new Map([['shar
 
 const OLD_ETCD = 'its Ubuntu has an etcd that is too old';
 const OLD_REDIS = 'its Ubuntu has a Redis that is too old';
-const OBSTACLES: Readonly<Record<SystemName, string | undefined>> = {
+const UNSUPPORTED_REASONS: Readonly<Record<SystemName, string | undefined>> = {
   postgres: undefined,
   patroni: OLD_ETCD,
   etcd: OLD_ETCD,
@@ -30,11 +30,11 @@ const OBSTACLES: Readonly<Record<SystemName, string | undefined>> = {
 };
 
 /** Why the lab cannot be graded on Gradescope; undefined if it can. */
-export function gradescopeObstacle(lab: Lab): string | undefined {
+export function whyNotOnGradescope(lab: Lab): string | undefined {
   if (!isOnServers(lab)) return undefined;
   if (requirementsOf(scenariosOf(lab)).includes('disk-limit'))
     return 'an autograder may not mount the small disks that this lab fills';
-  return OBSTACLES[lab.on];
+  return UNSUPPORTED_REASONS[lab.on];
 }
 
 export interface GradescopeOptions {

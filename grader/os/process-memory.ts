@@ -16,13 +16,13 @@ interface ListedProcess {
   readonly bytes: number;
 }
 
-interface Lister {
+interface ProcessListCommand {
   readonly command: readonly [string, ...string[]];
   readonly intervalMs: number;
   readonly parse: (output: string) => ListedProcess[];
 }
 
-const PS: Lister = {
+const PS: ProcessListCommand = {
   command: ['ps', '-axww', '-o', 'pid=,ppid=,rss=,comm='],
   intervalMs: 200,
   parse: (output) =>
@@ -36,7 +36,7 @@ const PS: Lister = {
     ),
 };
 
-export const TASKLIST: Lister = {
+export const TASKLIST: ProcessListCommand = {
   command: ['tasklist', '/FO', 'CSV', '/NH'],
   // One listing takes a tenth of a second.
   intervalMs: 1000,

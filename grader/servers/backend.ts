@@ -5,15 +5,15 @@ import { loadSystem, type SystemName } from './systems.ts';
 import { InfrastructureError } from './wait.ts';
 
 /** Why no backend can work on this operating system; undefined if one can. */
-export const platformObstacle = (): string | undefined =>
+export const whyPlatformUnsupported = (): string | undefined =>
   process.platform === 'win32'
     ? 'labs on real servers need WSL 2 on Windows: run wsl --install, and work with the course in there'
     : undefined;
 
 /** Opens a backend of the given kind. @throws {Error} that says what is missing and what to do */
 export async function openBackend(system: SystemName, kind: string): Promise<Backend> {
-  const obstacle = platformObstacle();
-  if (obstacle !== undefined) throw new Error(obstacle);
+  const reason = whyPlatformUnsupported();
+  if (reason !== undefined) throw new Error(reason);
   const { title, backends } = await loadSystem(system);
   const [, open] = Object.entries(backends).find(([name]) => name === kind) ?? [];
   if (open) return open();
@@ -38,8 +38,8 @@ export function findBackend(
 }
 
 async function findUncached(system: SystemName, requires: readonly Capability[]): Promise<Backend> {
-  const obstacle = platformObstacle();
-  if (obstacle !== undefined) throw new InfrastructureError(obstacle);
+  const reason = whyPlatformUnsupported();
+  if (reason !== undefined) throw new InfrastructureError(reason);
   const requested = process.env.FAULTLAB_BACKEND;
   if (requested) return openBackend(system, requested).catch(rethrowAsInfrastructure);
   return chooseBackend(await loadSystem(system), requires);

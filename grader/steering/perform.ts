@@ -75,7 +75,7 @@ function act(steered: SteeredCluster, step: ActingStep): void {
       reach(steered, step);
       break;
     default:
-      refuseIf(steered.nodeObstacle(step.do, step.node));
+      refuseIf(steered.nodeActionError(step.do, step.node));
       steered.cluster[step.do](step.node);
   }
 }
@@ -84,7 +84,7 @@ function letTimePass(steered: SteeredCluster, step: StepOfKind<'timer' | 'wait'>
   if (step.do === 'timer') {
     const { hasIndependentClocks } = steered.rules;
     refuseIf(!hasIndependentClocks && 'in this lab, time passes only for all nodes at once');
-    refuseIf(steered.nodeObstacle('act', step.node));
+    refuseIf(steered.nodeActionError('act', step.node));
   }
   const nodes = step.do === 'timer' ? [step.node] : steered.names;
   const ms = step.do === 'wait' ? step.ms : undefined;
@@ -100,7 +100,7 @@ function actOnMessage(steered: SteeredCluster, step: StepOfKind<MessageAction>):
   if (!isSent()) steered.withClocksOf([step.from], () => steered.pass(STEP_TIMEOUT_MS, isSent));
   const message = held.find(step);
   if (message === undefined) throw new ImpossibleStep(`${step.from} sends no such message`);
-  refuseIf(steered.messageObstacle(step.do, message));
+  refuseIf(steered.messageActionError(step.do, message));
   if (step.do === 'deliver') steered.deliver(message);
   else if (step.do === 'drop') steered.drop(message);
   else held.take(message.copy());
@@ -177,7 +177,7 @@ function reach(steered: SteeredCluster, step: StepOfKind<'reach'>): void {
   const partners = step.with ?? candidates.filter((each) => steered.isRunning(each));
   for (const partner of partners) {
     refuseIf(!candidates.includes(partner) && `its partners can be ${candidates.join(', ')}`);
-    refuseIf(steered.nodeObstacle('act', partner));
+    refuseIf(steered.nodeActionError('act', partner));
   }
   cluster.note(describeStep({ ...step, with: partners }, rules.goalsOn(names)));
   pursue(steered, { goal, node, partners });
@@ -198,6 +198,6 @@ function requireNode(
   const candidates = nodesOfKinds(steered.names, kinds);
   if (node === undefined || !candidates.includes(node))
     throw new ImpossibleStep(`it needs one of the nodes ${candidates.join(', ')}`);
-  refuseIf(steered.nodeObstacle('act', node));
+  refuseIf(steered.nodeActionError('act', node));
   return node;
 }

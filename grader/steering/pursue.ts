@@ -19,14 +19,14 @@ const PARTNER_CLOCK_RATE = 0.25;
 /** The partners' clocks advance in steps of this much of the node's time. */
 const SLICE_MS = 10;
 
-export interface Pursuit {
+export interface GoalOptions {
   readonly goal: NodeGoal;
   readonly node: NodeId;
   readonly partners: readonly NodeId[];
 }
 
 /** @throws {ImpossibleStep} when the goal is not reached in time */
-export function pursue(steered: SteeredCluster, { goal, node, partners }: Pursuit): void {
+export function pursue(steered: SteeredCluster, { goal, node, partners }: GoalOptions): void {
   const { cluster, control, held } = steered;
   const older = new Set(held.waiting);
   const delivered: WireMessage[] = [];
@@ -66,6 +66,7 @@ function dropRepeats(steered: SteeredCluster, messages: readonly InterceptedMess
   const newest = new Map(messages.map((message) => [channelOf(message.wire), message]));
   for (const message of messages) {
     const isRepeated = newest.get(channelOf(message.wire)) !== message;
-    if (isRepeated && steered.messageObstacle('drop', message) === undefined) steered.drop(message);
+    if (isRepeated && steered.messageActionError('drop', message) === undefined)
+      steered.drop(message);
   }
 }

@@ -82,12 +82,12 @@ export async function startSteering(
 export function whyNotSteerable(lab: SimulatedLab): StartProblem | undefined {
   if (setupsOf(lab).length > 0) return undefined;
   return {
-    what: `${lab.slug} cannot be steered: ${obstacleIn(lab)}`,
+    what: `${lab.slug} cannot be steered: ${describeMissingSupport(lab)}`,
     todo: `script the faults instead: lab start ${lab.slug} --scenarios`,
   };
 }
 
-function obstacleIn(lab: SimulatedLab): string {
+function describeMissingSupport(lab: SimulatedLab): string {
   const envelopes = runnableOf(lab).flatMap(
     ({ envelope, workload }) => (workload && envelope) ?? [],
   );

@@ -169,7 +169,7 @@ describe('a message', () => {
   test('waits for a node that is down, but a reply dies with its caller', async () => {
     const crashes = ['n1', 'n3'].map((node): SteeringStep => ({ do: 'crash', node }));
     const { messages } = await play(independent, timer, { do: 'deliver', ...ping }, ...crashes);
-    expect(messages).toMatchObject([{ address: { to: 'n3' }, obstacle: 'n3 is down' }]);
+    expect(messages).toMatchObject([{ address: { to: 'n3' }, whyUndeliverable: 'n3 is down' }]);
   });
 
   test('is lost when the contract lets it be no later, or arrives if it allows no loss', async () => {

@@ -112,7 +112,7 @@ function nodeViewOf(steered: SteeredCluster, id: NodeId, state: object = {}): No
     cutFrom,
     actions: [
       ...(hasTimer ? (['timer'] as const) : []),
-      ...NODE_ACTIONS.filter((action) => steered.nodeObstacle(action, id) === undefined),
+      ...NODE_ACTIONS.filter((action) => steered.nodeActionError(action, id) === undefined),
       ...(mayBeCut ? (['cut'] as const) : []),
     ],
   };
@@ -129,8 +129,8 @@ function messageViewsOf(steered: SteeredCluster, formatters: MessageFormatters):
       name: sanitizeLine(formatMethod(wire)),
       summary: sanitizeLine(summaryOf(wire, formatters)),
       isCopy,
-      actions: MESSAGE_ACTIONS.filter((action) => !steered.messageObstacle(action, message)),
-      obstacle: steered.messageObstacle('deliver', message),
+      actions: MESSAGE_ACTIONS.filter((action) => !steered.messageActionError(action, message)),
+      whyUndeliverable: steered.messageActionError('deliver', message),
     };
   });
 }

@@ -67,7 +67,7 @@ export class SteeredCluster {
   }
 
   /** Why a node cannot do something now; undefined if it can. */
-  nodeObstacle(action: NodeAction | 'act', node: NodeId): string | undefined {
+  nodeActionError(action: NodeAction | 'act', node: NodeId): string | undefined {
     const { cluster, rules } = this;
     if (action === 'restart') return cluster.isUp(node) ? `${node} is up` : undefined;
     if (action === 'resume') return cluster.isPaused(node) ? undefined : `${node} is not paused`;
@@ -79,10 +79,10 @@ export class SteeredCluster {
   }
 
   /** Why something cannot be done with a message now; undefined if it can. */
-  messageObstacle(action: MessageAction, { wire }: InterceptedMessage): string | undefined {
+  messageActionError(action: MessageAction, { wire }: InterceptedMessage): string | undefined {
     if (action === 'deliver') {
       const isCut = this.control.isCut(wire);
-      return isCut ? `the link to ${wire.to} is cut` : this.nodeObstacle('act', wire.to);
+      return isCut ? `the link to ${wire.to} is cut` : this.nodeActionError('act', wire.to);
     }
     const fault = action === 'drop' ? 'loss' : 'duplication';
     if (this.rules.allowsMessageFault(fault, wire)) return undefined;
@@ -92,7 +92,7 @@ export class SteeredCluster {
   /** The oldest message that matches and can be delivered now. */
   nextDeliverable(matches: (message: InterceptedMessage) => boolean) {
     return this.held.waiting.find(
-      (message) => matches(message) && this.messageObstacle('deliver', message) === undefined,
+      (message) => matches(message) && this.messageActionError('deliver', message) === undefined,
     );
   }
 

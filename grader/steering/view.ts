@@ -56,7 +56,7 @@ export interface MessageView {
   readonly isCopy: boolean;
   readonly actions: readonly MessageAction[];
   /** Why it cannot be delivered now. */
-  readonly obstacle?: string | undefined;
+  readonly whyUndeliverable?: string | undefined;
 }
 
 export interface OperationView {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { fetchStatus, findCluster, listClusters, stopDaemon } from '../../cli/servers/daemons.ts';
 import { openBackend } from '../../grader/servers/backend.ts';
 import { findTool } from '../../grader/servers/network/namespaces.ts';
-import { networkObstacle } from '../../grader/servers/network/obstacle.ts';
+import { whyNetworkUnsupported } from '../../grader/servers/network/support.ts';
 import { LONG, lab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
@@ -13,7 +13,7 @@ const type = (args: string, exitCode = 0) => lab(args, { cwd: folder(), exitCode
 const eventually = <T>(ask: () => T) => expect.poll(ask, { timeout: 60_000, interval: 300 });
 
 const skipReason =
-  (await networkObstacle()) ??
+  (await whyNetworkUnsupported()) ??
   (await openBackend('postgres', 'local').then(() => undefined, String));
 if (skipReason) console.warn(`skipped, no real network: ${skipReason}`);
 
@@ -38,7 +38,7 @@ async function up() {
 }
 
 test('other platforms say why they have no real network', async () => {
-  expect(await networkObstacle('darwin')).toContain('only Linux');
+  expect(await whyNetworkUnsupported('darwin')).toContain('only Linux');
 });
 
 describe.skipIf(skipReason)('a real network', LONG, () => {

@@ -7,7 +7,7 @@ import { Search } from './search.tsx';
 
 const FIRST_PAGE = 'docs/students/getting-started.md';
 
-interface Crumb {
+interface Breadcrumb {
   readonly text: string;
   readonly href?: string;
 }
@@ -54,7 +54,7 @@ export function TopBar({ route, lab }: TopBarProps) {
   );
 }
 
-function crumbsOf({ manual }: Course, route: Route | undefined, lab?: LabSummary): Crumb[] {
+function crumbsOf({ manual }: Course, route: Route | undefined, lab?: LabSummary): Breadcrumb[] {
   if (route?.page === 'document')
     return [{ text: manual.find(({ path }) => path === route.path)?.title ?? route.path }];
   if (route === undefined || lab === undefined) return [];

@@ -97,7 +97,7 @@ export function primesParameter({ body }: Callee, param: Local): boolean {
  * How an argument can be passed. `value` may be computed whenever it is first needed. `eager` is
  * read under ENABLED, so its value has to be computed before that. `name` is read in another state.
  */
-export type Passing = 'value' | 'eager' | 'name';
+export type ParameterPassing = 'value' | 'eager' | 'name';
 
 /** @param calleeEnv binds what the callee captures */
 export function passingOf(
@@ -105,12 +105,12 @@ export function passingOf(
   args: readonly Core[],
   env: NamedArguments,
   calleeEnv = env,
-): Passing[] {
+): ParameterPassing[] {
   const { uses } = summaryOf(body);
   const operators = args.filter(({ kind }) => kind === 'operator');
   const captured = withArguments(without(summaryOf(body), params), calleeEnv);
   const { lambdaUse } = join([captured, ...operators.map((node) => summaryIn(node, env))]);
-  return params.map((param, i): Passing => {
+  return params.map((param, i): ParameterPassing => {
     if (param.arity > 0 && (lambdaUse & ~CURRENT) !== 0) return 'name';
     const use = (uses.get(param) ?? 0) | lambdaUse;
     const level = (use & ~CURRENT) === 0 ? 'constant' : levelOf(args[i] as Core, env);

@@ -22,7 +22,7 @@ interface ClockState {
   readonly rate: number;
 }
 
-type Then<Value> = (value: Value) => void;
+type Callback<Value> = (value: Value) => void;
 
 export class StoreWorkload {
   readonly #cluster: ClocksCluster;
@@ -88,7 +88,12 @@ export class StoreWorkload {
   }
 
   /** Commits a value, by default a new one. `then` runs at the time at which the commit resolves. */
-  commit(node: NodeId, key: string, then?: Then<number>, value = `v${++this.#valueCount}`): void {
+  commit(
+    node: NodeId,
+    key: string,
+    then?: Callback<number>,
+    value = `v${++this.#valueCount}`,
+  ): void {
     this.#call<number>(
       { node, key, method: 'commit' },
       (done) => this.#cluster.request(node, 'commit', [key, value], done),
@@ -99,7 +104,7 @@ export class StoreWorkload {
     );
   }
 
-  read(node: NodeId, key: string, then?: Then<Version | null>): void {
+  read(node: NodeId, key: string, then?: Callback<Version | null>): void {
     this.#call(
       { node, key, method: 'read' },
       (done) => this.#cluster.request(node, 'read', [key], done),
@@ -107,7 +112,7 @@ export class StoreWorkload {
     );
   }
 
-  readAt(node: NodeId, key: string, at: number, then?: Then<Version | null>): void {
+  readAt(node: NodeId, key: string, at: number, then?: Callback<Version | null>): void {
     this.#call(
       { node, key, method: 'readAt', at },
       (done) => this.#cluster.request(node, 'readAt', [key, at], done),
@@ -128,8 +133,8 @@ export class StoreWorkload {
 
   #call<Value>(
     call: StoreCall,
-    request: (done: Then<RequestOutcome<Value>>) => void,
-    then: Then<Value> | undefined,
+    request: (done: Callback<RequestOutcome<Value>>) => void,
+    then: Callback<Value> | undefined,
   ): void {
     if (this.#cluster.isPaused(call.node)) {
       this.#defer(20, () => this.#call(call, request, then));

@@ -28,26 +28,26 @@ export type ShardInput = {
   readonly keyCount: number;
 };
 
-type Mixes = readonly ShardInput['kinds'][];
+type OperationMixes = readonly ShardInput['kinds'][];
 
 /** Each mix has changes of its own, as a run that draws only some mixes should still move shards. */
-export const MOVING: Mixes = [
+export const MOVING: OperationMixes = [
   ['append', 'append', 'get', 'move'],
   ['get', 'put', 'append', 'cas', 'cas', 'move', 'join or leave'],
   ['get', 'append'],
   ['move', 'join or leave'],
 ];
-export const TIMED: Mixes = [
+export const TIMED: OperationMixes = [
   ['putAt', 'putAt', 'snapshot', 'snapshotAt', 'jump', 'move'],
   ['putAt', 'snapshot', 'jump'],
   ['putAt', 'putAt', 'snapshotAt', 'move', 'join or leave'],
 ];
-export const TRANSACTING: Mixes = [
+export const TRANSACTING: OperationMixes = [
   ['transact', 'transact', 'transact', 'jump', 'move'],
   ['transact', 'get beside transactions', 'append beside transactions', 'jump'],
   ['transact', 'transact', 'snapshot beside transactions', 'join or leave'],
 ];
-export const SPLITTING: Mixes = [
+export const SPLITTING: OperationMixes = [
   ['append', 'cas', 'get', 'split', 'move'],
   ['putAt', 'putAt', 'snapshot', 'snapshotAt', 'jump', 'split', 'move'],
   ['transact', 'transact', 'append beside transactions', 'split', 'move'],

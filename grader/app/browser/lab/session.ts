@@ -18,7 +18,7 @@ export type Activity =
   | { readonly kind: 'shrinking'; readonly scenario: string }
   | { readonly kind: 'error'; readonly error: unknown };
 
-export interface KeptResult extends ScenarioResult {
+export interface CachedResult extends ScenarioResult {
   /** The `revision` of the code that was tested. */
   readonly revision: number;
 }
@@ -36,7 +36,7 @@ export class LabSession {
   readonly activity = signal<Activity>({ kind: 'idle' });
   /** Counts the changes of the code. A result of an earlier revision is out of date. */
   readonly revision = signal(0);
-  readonly results = signal<ReadonlyMap<string, KeptResult>>(new Map());
+  readonly results = signal<ReadonlyMap<string, CachedResult>>(new Map());
   readonly lastOutcome = signal<TestOutcome | undefined>(undefined);
   /** The last report on all scenarios. Only that knows blocked parts, and points for answers. */
   readonly wholeReport = signal<Report | undefined>(undefined);
@@ -144,7 +144,7 @@ export class LabSession {
     this.#keep(results, revision);
   }
 
-  #focus(): KeptResult | undefined {
+  #focus(): CachedResult | undefined {
     return this.results.peek().get(this.selected.peek() ?? '');
   }
 
@@ -155,8 +155,8 @@ export class LabSession {
   }
 
   #keep(results: readonly ScenarioResult[], revision: number): void {
-    const kept = new Map(this.results.peek());
-    for (const result of results) kept.set(result.id, { ...result, revision });
-    this.results.value = kept;
+    const cached = new Map(this.results.peek());
+    for (const result of results) cached.set(result.id, { ...result, revision });
+    this.results.value = cached;
   }
 }

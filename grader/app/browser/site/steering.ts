@@ -4,7 +4,7 @@ import { isShorter } from '../../../runners/simulation/shrink.ts';
 import { appendScenario, describeUnappendable } from '../../../steering/source.ts';
 import { partsWithPoints, type StartRequest } from '../../../steering/start.ts';
 import type { Built } from '../../backend.ts';
-import type { SteeringBackend, SteeringBeginning } from '../../steering.ts';
+import type { SteeringBackend, SteeringStartOptions } from '../../steering.ts';
 import type { Connection } from '../grader/client.ts';
 import { loadGrader } from '../grader/load.ts';
 import type { Submission } from '../grader/protocol.ts';
@@ -26,7 +26,7 @@ export function createSteering({ storage, programs, runs }: SiteServices): Steer
     return { kind: 'built', value: await use(open.worker) };
   }
 
-  async function requestOf(lab: string, beginning: SteeringBeginning): Promise<StartRequest> {
+  async function requestOf(lab: string, beginning: SteeringStartOptions): Promise<StartRequest> {
     const { run, event, atMs, part, nodes, seed } = beginning;
     if (run === undefined) {
       const partsReached = partsWithPoints(storage.progress().labs[lab]?.best.parts);

@@ -35,7 +35,7 @@ export function MessageList(props: OfferProps) {
         {matching
           .slice(-ROWS_MAX)
           .reverse()
-          .map(({ address, name, summary, isCopy, actions, obstacle }, i) => (
+          .map(({ address, name, summary, isCopy, actions, whyUndeliverable }, i) => (
             <li key={i}>
               <strong class="steer-route">
                 {address.from} → {address.to}
@@ -43,7 +43,7 @@ export function MessageList(props: OfferProps) {
               <span class="steer-state">
                 {name} <code class="muted">{summary}</code>
                 {isCopy && <span class="steer-tag">copy</span>}
-                {obstacle && <span class="steer-tag">{obstacle}</span>}
+                {whyUndeliverable && <span class="steer-tag">{whyUndeliverable}</span>}
               </span>
               <span class="steer-actions">
                 {actions.map((action) => (

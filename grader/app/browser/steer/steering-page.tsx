@@ -56,7 +56,7 @@ function Session({ backend, program, opening, revision, ...route }: SessionProps
   const root = useRef<HTMLDivElement>(null);
   useFocusRescue(root, state);
   const view = state?.frame.view;
-  const trouble = (
+  const errors = (
     <>
       {problems && <BuildProblems problems={problems} />}
       <ErrorNotice message={error} />
@@ -78,7 +78,7 @@ function Session({ backend, program, opening, revision, ...route }: SessionProps
             onSave={(title, steps) => backend.save(program.lab, { title, ...script, steps })}
           />
           <div class="steer-main">
-            {trouble}
+            {errors}
             <Result view={view} refusal={state.refusal} />
             <div class="steer-controls">
               <NodeList view={view} onStep={take} />
@@ -89,7 +89,7 @@ function Session({ backend, program, opening, revision, ...route }: SessionProps
           <RunPane data={state.frame.data} />
         </>
       ) : (
-        <div class="placeholder">{trouble}</div>
+        <div class="placeholder">{errors}</div>
       )}
     </div>
   );

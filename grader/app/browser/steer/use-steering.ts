@@ -31,7 +31,7 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
   const [failure, setFailure] = useState<unknown>();
   const [isBusy, setBusy] = useState(false);
   /** The move that is being played. An edit meanwhile plays its target again, so it is not lost. */
-  const pending = useRef<{ readonly target: SteeringHistory }>();
+  const pending = useRef<{ readonly target: SteeringHistory } | undefined>(undefined);
   const key = `faultlab steering ${JSON.stringify([program.lab, script])}`;
 
   async function play(each: SteeringScript): Promise<SteeringFrame> {

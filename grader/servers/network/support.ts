@@ -3,7 +3,9 @@ import { runUtility } from '../harness/machines/exec.ts';
 import { findTool, installHintOf, unshareFlags } from './namespaces.ts';
 
 /** Why `--network real` cannot work here, and what would help; undefined if it can. */
-export async function networkObstacle(platform = process.platform): Promise<string | undefined> {
+export async function whyNetworkUnsupported(
+  platform = process.platform,
+): Promise<string | undefined> {
   if (platform !== 'linux')
     return 'only Linux has network namespaces: use a virtual machine, or WSL 2';
   if (process.env.FAULTLAB_BACKEND === 'containers')
