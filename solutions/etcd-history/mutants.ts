@@ -212,4 +212,10 @@ export default defineMutants([
     find: 'let count = 0;',
     replace: "let count = 0;\n  await cluster.node('n1').put('k1', 'planted');",
   }),
+  hunt('skips-the-last-node', {
+    bug: 'The client at the last node is never put to the test.',
+    killedBy: 'B2',
+    find: 'suspect of names',
+    replace: 'suspect of names.slice(0, -1)',
+  }),
 ]);

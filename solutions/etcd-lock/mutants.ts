@@ -268,4 +268,30 @@ export default defineMutants([
       },
     ],
   },
+  holder('release-falls-back-on-delete', {
+    bug: 'When the revoke gets no answer, the key is deleted, whoever holds it.',
+    killedBy: 'A4',
+    find: 'retry(() => cluster.node(name).revoke(hold.lease)).catch(ignoreExpiredLease)',
+    replace:
+      'cluster.node(name).revoke(hold.lease).catch(ignoreExpiredLease).catch(() => cluster.node(name).delete(LOCK_KEY))',
+  }),
+  holder('renew-falls-back-on-read', {
+    bug: 'When the keepAlive gets no answer, renew only reads who holds the lock.',
+    killedBy: 'A4',
+    find: 'retry(() => cluster.node(name).keepAlive(hold.lease))',
+    replace:
+      'cluster.node(name).keepAlive(hold.lease).catch(async () => (await cluster.node(name).get(LOCK_KEY))?.lease === hold.lease)',
+  }),
+  mirror('deletions-keep-the-revision', {
+    bug: 'Only a put advances the revision, so the next watch repeats a deletion.',
+    killedBy: 'B2',
+    find: 'revision = event.revision;',
+    replace: "if (event.type === 'put') revision = event.revision;",
+  }),
+  mirror('skips-an-empty-listing', {
+    bug: 'An empty listing does not reset the copy, which keeps deleted keys.',
+    killedBy: 'B4',
+    find: 'await copy.reset(listing);',
+    replace: 'if (listing.entries.length > 0) await copy.reset(listing);',
+  }),
 ]);

@@ -56,7 +56,9 @@ function exposes(
     nodes: 3,
     async run(drill) {
       const { nodes } = drill.cluster;
-      const flawedNode = pickBySeed(drill, nodes);
+      // Every second scenario counts from the end, so that two seeds reach all three nodes.
+      const isEven = Number(description.id.slice(1)) % 2 === 0;
+      const flawedNode = pickBySeed(drill, isEven ? nodes.toReversed() : nodes);
       const history = new History();
       const bench = createBench(
         drill,

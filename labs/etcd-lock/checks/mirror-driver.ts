@@ -25,6 +25,8 @@ const CATCHES_UP_WITHIN_MS = 20_000;
 /** Longer than any run. */
 const MIRROR_WITHIN_MS = 600_000;
 
+type Entry = Pick<WatchEvent, 'key' | 'value'>;
+
 export class MirrorDriver {
   readonly #drill: EtcdDrill;
   readonly #prefix: string;
@@ -127,21 +129,49 @@ export class MirrorDriver {
       const deleted = stateAfter(this.#changes)
         .filter((entry) => entry.key !== key)
         .slice(1, 2);
-      const compare = [{ key: GUARD_KEY, modRevision: this.#revision }];
-      const success = [
-        { put: key, value },
-        ...deleted.map((entry) => ({ delete: entry.key })),
-        { put: GUARD_KEY, value },
-      ];
-      await retryUntilAnswered(drill, `a change of ${key}`, () =>
-        this.#writer.client.txn({ compare, success }, SHORT_TIMEOUT),
-      );
-      const revision = (await read(drill, this.#writer, GUARD_KEY))?.modRevision ?? 0;
-      this.#revision = revision;
-      this.#changes.push({ type: 'put', key, value, revision });
-      for (const entry of deleted)
-        this.#changes.push({ type: 'delete', key: entry.key, value: '', revision });
+      await this.#commit([{ key, value }], deleted);
     }
+  }
+
+  /** Makes one revision. */
+  async #commit(written: readonly Entry[], deleted: readonly Entry[]): Promise<void> {
+    const compare = [{ key: GUARD_KEY, modRevision: this.#revision }];
+    const success = [
+      ...written.map(({ key, value }) => ({ put: key, value })),
+      ...deleted.map(({ key }) => ({ delete: key })),
+      { put: GUARD_KEY, value: `after ${this.#revision}` },
+    ];
+    await retryUntilAnswered(this.#drill, 'a change of the keys', () =>
+      this.#writer.client.txn({ compare, success }, SHORT_TIMEOUT),
+    );
+    const revision = (await read(this.#drill, this.#writer, GUARD_KEY))?.modRevision ?? 0;
+    this.#revision = revision;
+    for (const { key, value } of written) this.#changes.push({ type: 'put', key, value, revision });
+    for (const { key } of deleted) this.#changes.push({ type: 'delete', key, value: '', revision });
+  }
+
+  async #deleteAll(): Promise<void> {
+    await this.#commit([], stateAfter(this.#changes));
+    this.#drill.note(`revision ${this.#revision} deletes all keys`);
+  }
+
+  /** Checks that the copy receives a revision that only deletes. */
+  async expectDeletions(): Promise<void> {
+    await this.#exclusively(() => this.#deleteAll());
+    await this.#expectCaughtUp();
+  }
+
+  /** Makes the mirror list again when no key is left, and checks that the copy becomes empty. */
+  async expectEmptyListing(healthy: readonly EtcdServer[]): Promise<void> {
+    await this.#exclusively(async () => {
+      this.#clientFaults.breakWatches(healthy);
+      this.#drill.note(`the watches break at revision ${this.#revision}`);
+      await this.#deleteAll();
+      // A watch may still begin at the revision of a compaction, so that has to be a later one.
+      await this.#commit([], []);
+      await this.#compact(healthy);
+    });
+    await this.#expectCaughtUp();
   }
 
   /**
@@ -221,12 +251,16 @@ export class MirrorDriver {
   async expectFollows(): Promise<void> {
     for (let round = 0; round < 2; round++) {
       await this.change();
-      await this.#until(
-        () => this.#firstMissingChange() === undefined,
-        () =>
-          `the copy lacks ${formatEvent(this.#firstMissingChange())}; the last watch was on ${this.#watched.name}`,
-      );
+      await this.#expectCaughtUp();
     }
+  }
+
+  #expectCaughtUp(): Promise<void> {
+    return this.#until(
+      () => this.#firstMissingChange() === undefined,
+      () =>
+        `the copy lacks ${formatEvent(this.#firstMissingChange())}; the last watch was on ${this.#watched.name}`,
+    );
   }
 
   #firstMissingChange(): WatchEvent | undefined {

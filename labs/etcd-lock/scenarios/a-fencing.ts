@@ -4,7 +4,9 @@
  */
 import type { ServerScenario } from 'faultlab';
 import {
+  allowOnly,
   atEachStep,
+  CLIENT_OPERATIONS,
   type EtcdDrill,
   type EtcdServer,
   holdRequest,
@@ -24,6 +26,10 @@ const ONE_HOLDER = {
 const RENEW_REPORTS = {
   ruleId: 'renew-tells',
   rule: 'renew keeps the lease alive, and says whether the lock is still held (handout, The contract)',
+};
+const RELEASE_IS_FENCED = {
+  ruleId: 'release-is-fenced',
+  rule: 'release by a former holder does nothing (handout, The contract)',
 };
 const FENCED = {
   ruleId: 'fenced',
@@ -186,8 +192,7 @@ const fenced: ServerScenario<'etcd'> = {
           },
         );
         drill.expect(call !== 'release' || (await holders.lockKey())?.lease === successor.lease, {
-          ruleId: 'release-is-fenced',
-          rule: 'release by a former holder does nothing (handout, The contract)',
+          ...RELEASE_IS_FENCED,
           evidence: `token ${successor.token} held the lock, and release with token ${staleHold.token} has freed it`,
           lookAt: fenced.lookAt,
         });
@@ -210,6 +215,50 @@ const fenced: ServerScenario<'etcd'> = {
     }
   },
 };
+
+/** Checks that a `renew` whose keepAlive is lost on its way sends another. */
+async function expectKeepAliveRetried(drill: EtcdDrill, { name }: EtcdServer, hold: Hold) {
+  const renew = () => drill.call('renew', [name, hold]);
+  const { held, result } = await holdRequest(drill, (op) => op === 'keepAlive', renew);
+  let hasArrived = false;
+  allowOnly(drill, CLIENT_OPERATIONS, ({ op }, perform) => {
+    hasArrived ||= op === 'keepAlive';
+    return perform();
+  });
+  drill.note('the keepAlive is lost on its way');
+  held?.lose('no-answer');
+  const answer = await result;
+  drill.expect(hasArrived, {
+    ...RENEW_REPORTS,
+    evidence: `it gave ${JSON.stringify(answer)}, and no keepAlive has reached etcd`,
+    lookAt: 'a lock that is still held: for how much longer?',
+  });
+}
+
+/** Checks that no loss makes a call of a former holder succeed. */
+async function expectFencedDespiteLoss(drill: EtcdDrill, holders: Holders, former: Hold) {
+  const { workerNode, rivalNode } = holders;
+  const successor = await holders.expectAcquire(workerNode);
+  await holders.expectWrite(workerNode, successor, 'ledger', 'of the successor');
+  const lookAt = 'does the request after an error have the same condition as the first?';
+  for (const [rule, call, ...args] of [
+    [RENEW_REPORTS, 'renew'],
+    [FENCED, 'write', 'ledger', 'too late'],
+    [RELEASE_IS_FENCED, 'release'],
+  ] as const) {
+    await atEachLoss(drill, async (withLoss) => {
+      const answer = await withLoss(() => drill.call(call, [rivalNode.name, former, ...args]));
+      const found = await holders.expectKept('ledger');
+      const isHeld = (await holders.lockKey())?.lease === successor.lease;
+      const isRefused = call === 'release' || answer === false;
+      drill.expect(isRefused && isHeld && found === 'of the successor', {
+        ...rule,
+        evidence: `token ${successor.token} held the lock, and ${call} with token ${former.token} ${isHeld ? `gave ${JSON.stringify(answer)}; ledger holds "${found}"` : 'has freed it'}`,
+        lookAt,
+      });
+    });
+  }
+}
 
 const lostReply: ServerScenario<'etcd'> = {
   id: 'A4',
@@ -254,6 +303,9 @@ const lostReply: ServerScenario<'etcd'> = {
     await atEachLoss(drill, (withLoss) =>
       withLoss(() => holders.expectWrite(rivalNode, hold, 'ledger', `entry ${++writes}`)),
     );
+    await expectKeepAliveRetried(drill, rivalNode, hold);
+    await holders.expireLease(hold);
+    await expectFencedDespiteLoss(drill, holders, hold);
   },
 };
 

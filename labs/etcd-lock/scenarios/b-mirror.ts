@@ -1,6 +1,6 @@
 /** Part B: the four ways in which a watch misses something. */
 import type { ServerScenario } from 'faultlab';
-import { type EtcdDrill, read } from '../../kit/etcd.ts';
+import { type EtcdDrill, otherNodes, read } from '../../kit/etcd.ts';
 import { MirrorDriver } from '../checks/mirror-driver.ts';
 
 const noGap: ServerScenario<'etcd'> = {
@@ -29,21 +29,11 @@ const killed: ServerScenario<'etcd'> = {
     await mirror.expectFollows();
     await first.start();
     await read(drill, first, 'any');
+    await mirror.expectDeletions();
     await mirror.injectFault('kill');
     await mirror.expectFollows();
   },
 };
-
-function recoversFrom(
-  fault: Parameters<MirrorDriver['injectFault']>[0],
-): ServerScenario<'etcd'>['run'] {
-  return async (drill) => {
-    const mirror = new MirrorDriver(drill);
-    await mirror.start();
-    await mirror.injectFault(fault);
-    await mirror.expectFollows();
-  };
-}
 
 const silent: ServerScenario<'etcd'> = {
   id: 'B3',
@@ -51,8 +41,21 @@ const silent: ServerScenario<'etcd'> = {
   points: 12,
   nodes: 3,
   lookAt: 'how does a store in which nothing happens differ from a member that hears nothing?',
-  run: recoversFrom('cut'),
+  async run(drill) {
+    const mirror = new MirrorDriver(drill);
+    await mirror.start();
+    await mirror.injectFault('cut');
+    await mirror.expectFollows();
+  },
 };
+
+async function listsAfterCrash(drill: EtcdDrill): Promise<void> {
+  const mirror = new MirrorDriver(drill);
+  await mirror.start();
+  const victim = await mirror.injectFault('kill and compact');
+  await mirror.expectFollows();
+  await mirror.expectEmptyListing(otherNodes(drill, victim));
+}
 
 async function listsBesideStaleMember(drill: EtcdDrill): Promise<void> {
   const mirror = new MirrorDriver(drill);
@@ -69,8 +72,7 @@ const compacted: ServerScenario<'etcd'> = {
   points: 12,
   nodes: 3,
   lookAt: 'which error does no second try cure?',
-  run: (drill) =>
-    drill.seed % 2 === 0 ? listsBesideStaleMember(drill) : recoversFrom('kill and compact')(drill),
+  run: (drill) => (drill.seed % 2 === 0 ? listsBesideStaleMember(drill) : listsAfterCrash(drill)),
 };
 
 export default [noGap, killed, silent, compacted];
