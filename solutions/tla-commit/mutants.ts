@@ -237,4 +237,34 @@ export default defineMutants([
     find: String.raw`~(Outcome \subseteq Known)`,
     replace: String.raw`~(Outcome \subseteq {state[p] : p \in Participant})`,
   }),
+  plant('refusal-reads-the-decision', {
+    bug: 'A participant can refuse only until the coordinator decides, which it cannot see.',
+    killedBy: 'A1',
+    find: 'Refuse(p) == ',
+    replace: 'Refuse(p) == decision = "none" /\\ ',
+  }),
+  plant('final-allows-forgetting', {
+    bug: 'The claim lets a decision become "none" again.',
+    killedBy: 'B3',
+    find: "=> decision' = decision",
+    replace: '=> decision\' \\in {decision, "none"}',
+  }),
+  plant('ends-only-if-all-prepared', {
+    bug: 'The claim promises an end only once all have prepared.',
+    killedBy: 'C2',
+    find: 'state[p] = "prepared" ~>',
+    replace: 'AllPrepared ~>',
+  }),
+  plant('relay-waits-for-death', {
+    bug: 'The backup tells its verdict only when the coordinator is dead.',
+    killedBy: 'D1',
+    find: 'Relay(p) == ',
+    replace: 'Relay(p) == ~alive /\\ ',
+  }),
+  plant('commit-reads-the-states', {
+    bug: 'The coordinator reads the disks of the participants instead of their votes.',
+    killedBy: 'D2',
+    find: 'THEN AllPrepared',
+    replace: 'THEN (\\A p \\in Participant : state[p] = "prepared")',
+  }),
 ]);

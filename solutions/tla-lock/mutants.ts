@@ -162,4 +162,10 @@ export default defineMutants([
     find: String.raw`NoLateWrite == \A`,
     replace: String.raw`NoLateWrite == Fenced => \A`,
   }),
+  lock('number-only-bounded', {
+    bug: 'The invariant says only that no number is above the count.',
+    killedBy: 'B2',
+    find: '=> lease[c] # lease[d]',
+    replace: '=> lease[c] <= granted',
+  }),
 ]);

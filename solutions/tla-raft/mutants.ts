@@ -179,4 +179,22 @@ export default defineMutants([
     find: String.raw`"always-cuts" /\ Take`,
     replace: String.raw`"always-cuts" /\ Copy`,
   }),
+  plant('replaces-only-older-entries', {
+    bug: 'A follower keeps a conflicting entry whose term is later than the leader’s entry.',
+    killedBy: 'B1',
+    find: 'TermAt(n, i) # TermAt(l, i)',
+    replace: 'TermAt(n, i) < TermAt(l, i)',
+  }),
+  plant('matching-of-equal-lengths', {
+    bug: 'The invariant compares only logs of the same length.',
+    killedBy: 'B3',
+    find: 'log[n][i] = TermAt(m, i) =>',
+    replace: 'Len(log[n]) = Len(log[m]) /\\ log[n][i] = TermAt(m, i) =>',
+  }),
+  plant('counts-later-entries', {
+    bug: 'An entry of a later term at the same index counts as a copy.',
+    killedBy: 'C1',
+    find: 'TermAt(n, i) = log[l][i]})',
+    replace: 'TermAt(n, i) >= log[l][i]})',
+  }),
 ]);

@@ -47,7 +47,7 @@ Waiting == {p \in Participant : state[p] = "prepared"}
 Untold == {p \in Waiting : <<p, decision>> \notin told}
 CanVote ==
   \A p \in Participant, new \in {"prepared", "aborted"} :
-    state[p] = "working" /\ decision = "none" => ENABLED (LabNext /\ state'[p] = new)
+    state[p] = "working" /\ <<p, "aborted">> \notin told => ENABLED (LabNext /\ state'[p] = new)
 CanDecide ==
   \A o \in Outcome : alive /\ decision = "none" /\ MayDecide(o) => ENABLED (LabNext /\ decision' = o)
 CanTellOne ==
@@ -58,4 +58,6 @@ CanConclude ==
   \A o \in Outcome :
     verdict = "none" /\ Who(o) # {} /\ Waiting # {} /\ (\A p \in Participant : state[p] # "working") =>
       ENABLED (LabNext /\ verdict' = o)
+CanRelay ==
+  verdict \in Outcome /\ decision = "none" /\ Waiting # {} /\ told = {} => ENABLED (LabNext /\ told' # {})
 =============================================================================

@@ -84,6 +84,12 @@ export const claims: Part<SpecificationScenario> = {
       checks: [
         findsSecondDecision('committed'),
         findsSecondDecision('aborted'),
+        {
+          ...findsSecondDecision('committed'),
+          protocol: 'LabForgets',
+          constants: {},
+          evidence: 'they accept a coordinator that forgets its decision, and decides again',
+        },
         acceptsCorrectProtocol,
       ],
     },

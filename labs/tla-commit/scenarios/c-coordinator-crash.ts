@@ -108,6 +108,14 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           }),
         ),
         {
+          protocol: 'LabSilentAbort',
+          expect: 'break',
+          ruleId: 'finds-blocking',
+          rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
+          evidence: 'they accept a coordinator that tells nobody once a participant has refused',
+          lookAt: 'does your claim say anything when only some have prepared?',
+        },
+        {
           protocol: 'LabComesBack',
           constants,
           expect: 'hold',

@@ -27,21 +27,24 @@ const lateWrite: SpecificationScenario = {
   checks: [findsLateWrite, acceptsCorrectProtocol],
 };
 
+const findsSameNumber = (protocol: string, bug: string): ModelCheck => ({
+  protocol,
+  constants,
+  expect: 'break',
+  shownBy: 'OwnNumber',
+  ruleId: 'finds-same-number',
+  rule: 'Your invariants find two clients whose leases have the same number (contract)',
+  evidence: `they accept a lock service that ${bug}`,
+});
+
 const duplicateNumber: SpecificationScenario = {
   id: 'B2',
   title: 'your invariants notice a lock service that gives a number twice',
   points: 10,
   lookAt: 'two clients come with the same number: can a storage tell who is late?',
   checks: [
-    {
-      protocol: 'LabSameNumber',
-      constants,
-      expect: 'break',
-      shownBy: 'OwnNumber',
-      ruleId: 'finds-same-number',
-      rule: 'Your invariants find two clients whose leases have the same number (contract)',
-      evidence: 'they accept a lock service that forgets its count in a restart',
-    },
+    findsSameNumber('LabSameNumber', 'forgets its count in a restart'),
+    findsSameNumber('LabWrapsAround', 'lets its count wrap around'),
     acceptsCorrectProtocol,
   ],
 };

@@ -1,8 +1,25 @@
 /** Part B: log replication and the election restriction. */
-import type { Part, SpecificationScenario } from 'faultlab';
+import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 
 /** Only in the third term can two logs end in different terms at an election. */
 const constants = { MaxTerm: '3' };
+
+const alwaysCopies: ModelCheck = {
+  claims: ['CanCopy'],
+  expect: 'allow',
+  ruleId: 'always-copies',
+  rule: 'A follower can take entry i from the leader of its term if their logs agree at i - 1 (contract)',
+  evidence: 'your specification has no such step',
+};
+
+const findsMismatch: ModelCheck = {
+  protocol: 'LabTrusting',
+  shownBy: 'LogMatching',
+  expect: 'break',
+  ruleId: 'finds-mismatch',
+  rule: 'Your invariants find two logs that agree in an entry and differ before it (contract)',
+  evidence: 'they accept followers that do not look at the entry before',
+};
 
 export const logs: Part<SpecificationScenario> = {
   id: 'B',
@@ -57,13 +74,8 @@ export const logs: Part<SpecificationScenario> = {
           rule: 'A follower can replace entries that conflict with its leader (contract)',
           evidence: 'yours never replaces <<1, 1>> by what the leader of term 2 has',
         },
-        {
-          claims: ['CanCopy'],
-          expect: 'allow',
-          ruleId: 'always-copies',
-          rule: 'A follower can take entry i from the leader of its term if their logs agree at i - 1 (contract)',
-          evidence: 'your specification has no such step',
-        },
+        alwaysCopies,
+        { ...alwaysCopies, constants: { ...constants, MaxLog: '1' } },
       ],
     },
     {
@@ -112,13 +124,12 @@ export const logs: Part<SpecificationScenario> = {
       points: 5,
       lookAt: 'two logs have the same term at one index: what does Raft conclude from that?',
       checks: [
+        findsMismatch,
         {
-          protocol: 'LabTrusting',
-          shownBy: 'LogMatching',
-          expect: 'break',
-          ruleId: 'finds-mismatch',
-          rule: 'Your invariants find two logs that agree in an entry and differ before it (contract)',
-          evidence: 'they accept followers that do not look at the entry before',
+          ...findsMismatch,
+          protocol: 'LabCatchesUp',
+          constants: { MaxLog: '3' },
+          evidence: 'they accept such logs if their lengths differ',
         },
         {
           protocol: 'LabRaft',

@@ -2,11 +2,20 @@
  * Part C: commitment. C1 and C2 never show Figure 8, because the student's invariant should find
  * it.
  */
-import type { Part, SpecificationScenario } from 'faultlab';
+import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 
 const countsAnyTerm = { OwnTermOnly: 'FALSE' };
 /** The smallest model that has Figure 8. */
 const fourTerms = { MaxTerm: '4', MaxLog: '1' };
+
+const commitsByMajority: ModelCheck = {
+  claims: ['CommitsByMajority'],
+  constants: countsAnyTerm,
+  expect: 'hold',
+  ruleId: 'commits-by-majority',
+  rule: 'A leader raises commit to an entry that a majority in its term has. Only a restart lowers it (contract)',
+  evidence: 'commit changes in another way',
+};
 
 export const commitment: Part<SpecificationScenario> = {
   id: 'C',
@@ -27,14 +36,8 @@ export const commitment: Part<SpecificationScenario> = {
           rule: 'A leader can commit an entry that two nodes of three have (contract)',
           evidence: 'yours never does',
         },
-        {
-          claims: ['CommitsByMajority'],
-          constants: countsAnyTerm,
-          expect: 'hold',
-          ruleId: 'commits-by-majority',
-          rule: 'A leader raises commit to an entry that a majority in its term has. Only a restart lowers it (contract)',
-          evidence: 'commit changes in another way',
-        },
+        commitsByMajority,
+        { ...commitsByMajority, constants: { ...countsAnyTerm, MaxTerm: '3', MaxLog: '1' } },
         {
           claims: ['LeaderCompleteness'],
           constants: { ...fourTerms, ...countsAnyTerm },

@@ -1,0 +1,13 @@
+--------------------------- MODULE LabWrapsAround ---------------------------
+\* Wrong: the count of the lock service wraps around to 1. No lease is ever above the count.
+EXTENDS LabLease
+
+Init == AtFirst
+
+WrapAround(c) ==
+  /\ holder = "nobody" /\ granted > 1 /\ \A d \in Client : lease[d] <= 1
+  /\ holder' = c /\ granted' = 1
+  /\ lease' = [lease EXCEPT ![c] = 1]
+  /\ UNCHANGED writes
+Next == OfTheLock \/ \E c \in Client : WrapAround(c)
+=============================================================================
