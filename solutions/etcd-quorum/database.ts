@@ -1,7 +1,7 @@
 /** Problems inside the database files, which Raft does not see. */
 import { type EtcdError, type EtcdNode, until } from 'faultlab/etcd';
 import { QUOTA_BYTES } from './contract.ts';
-import { retry, waitUntilServing } from './retry.ts';
+import { retry, statusOf, waitUntilServing } from './retry.ts';
 
 /**
  * The member whose hash differs from all others. With fewer than three, there is no majority to
@@ -11,14 +11,16 @@ export async function findCorrupt(nodes: readonly EtcdNode[]): Promise<EtcdNode 
   if (nodes.length < 3) return undefined;
   // Clients keep writing, so the copies are compared at one revision that all have reached.
   const revision = Math.min(...(await Promise.all(nodes.map(waitUntilServing))));
-  const hashes = await Promise.all(nodes.map((node) => node.hash(revision)));
+  const hashes = await Promise.all(
+    nodes.map((node) => retry(`${node.name} gives its hash`, () => node.hash(revision))),
+  );
   const isAlone = (hash: number) => hashes.indexOf(hash) === hashes.lastIndexOf(hash);
   return nodes[hashes.findIndex(isAlone)];
 }
 
 export async function reclaimSpace(nodes: readonly EtcdNode[]): Promise<void> {
   const contact = nodes[0] as EtcdNode;
-  const { alarms, revision } = await contact.status();
+  const { alarms, revision } = await statusOf(contact);
   if (!alarms.includes('NOSPACE')) return;
   await retry('old versions are forgotten', () => contact.compact(revision).catch(ignoreCompacted));
   for (const node of nodes) await shrink(node);
@@ -32,7 +34,7 @@ function ignoreCompacted(error: EtcdError): void {
 /** Each member compacts in its own time, so the first try can be too early. */
 async function shrink(node: EtcdNode): Promise<void> {
   await until(`${node.name} has room`, async () => {
-    await node.defragment();
-    return (await node.status()).dbBytes <= QUOTA_BYTES / 2;
+    await retry(`${node.name} is defragmented`, () => node.defragment());
+    return (await statusOf(node)).dbBytes <= QUOTA_BYTES / 2;
   });
 }

@@ -28,7 +28,8 @@ export async function replace(
   // The new member checks its list against that of an arbitrary peer, so all peers must have
   // applied the change.
   if (healthy.length > 1) await Promise.all(healthy.map(waitUntilServing));
-  const urls = (await contact.members()).map(({ peerUrl }) => peerUrl);
+  const members = await retry('the members are listed', () => contact.members());
+  const urls = members.map(({ peerUrl }) => peerUrl);
   await node.configure({
     'initial-cluster': urls.map((url) => `${nodeAt(url)?.name}=${url}`).join(','),
     'initial-cluster-state': 'existing',

@@ -149,4 +149,16 @@ export default defineMutants([
     find: 'findIndex(isAlone)',
     replace: 'findIndex((hash) => hash !== hashes[0])',
   }),
+  recovery('tries-two-snapshots', {
+    bug: 'Only the two newest snapshots are tried.',
+    killedBy: 'B4',
+    find: '.toReversed()',
+    replace: '.toReversed().slice(0, 2)',
+  }),
+  database('compacts-once', {
+    bug: 'A lost reply to the compaction ends the repair.',
+    killedBy: 'C1',
+    find: "retry('old versions are forgotten', () => contact.compact(revision).catch(ignoreCompacted))",
+    replace: 'contact.compact(revision)',
+  }),
 ]);

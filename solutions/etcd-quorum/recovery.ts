@@ -1,6 +1,6 @@
 /** The quorum is lost for good: a new cluster is made from the best copy that is left. */
 import type { EtcdCluster, EtcdNode } from 'faultlab/etcd';
-import { waitUntilServing } from './retry.ts';
+import { statusOf, waitUntilServing } from './retry.ts';
 
 export async function rebuildCluster(cluster: EtcdCluster, survivors: EtcdNode[]): Promise<void> {
   const best = await mostUpToDate(survivors);
@@ -16,7 +16,7 @@ export async function rebuildCluster(cluster: EtcdCluster, survivors: EtcdNode[]
 }
 
 async function mostUpToDate(nodes: readonly EtcdNode[]): Promise<EtcdNode | undefined> {
-  const indexes = await Promise.all(nodes.map(async (node) => (await node.status()).raftIndex));
+  const indexes = await Promise.all(nodes.map(async (node) => (await statusOf(node)).raftIndex));
   return nodes[indexes.indexOf(Math.max(...indexes))];
 }
 
@@ -31,6 +31,7 @@ async function snapshotOf({ archiveDir }: EtcdCluster, node: EtcdNode): Promise<
 /** The newest first. */
 async function archivedSnapshots(cluster: EtcdCluster): Promise<string[]> {
   const names = await cluster.node('n1').list(cluster.archiveDir);
+  names.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   return names.toReversed().map((name) => `${cluster.archiveDir}/${name}`);
 }
 

@@ -26,3 +26,6 @@ export async function waitUntilServing(node: EtcdNode): Promise<number> {
   const read = () => node.range('health', { withinMs: 1000 });
   return (await retry(`${node.name} serves`, read)).revision;
 }
+
+export const statusOf = (node: EtcdNode) =>
+  retry(`${node.name} gives its status`, () => node.status());

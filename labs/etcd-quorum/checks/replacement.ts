@@ -2,8 +2,9 @@
  * Part A: watches a repair step by step. An outage is judged by counting the voting members that
  * run, so the verdict needs no clock.
  */
-import { EtcdError } from 'faultlab';
+
 import type { EtcdDrill, EtcdServer } from '../../kit/etcd.ts';
+import { losingFirstReplies } from './lost-replies.ts';
 
 const STOPPING_OPERATIONS = ['stop', 'restart'];
 const MEMBERSHIP_OPERATIONS = ['removeMember', 'addMember', 'promoteMember'];
@@ -40,7 +41,7 @@ export async function repairWithoutOutage(
   drill: EtcdDrill,
   { losesReplies }: { readonly losesReplies: boolean },
 ): Promise<void> {
-  const repliesToLose = new Set(losesReplies ? MEMBERSHIP_OPERATIONS : []);
+  const loseReplies = losingFirstReplies(drill, losesReplies ? MEMBERSHIP_OPERATIONS : []);
   const stopping = new Set<EtcdServer>();
   let firstOutage: string | undefined;
   const stop = async (node: EtcdServer, perform: () => Promise<unknown>) => {
@@ -52,13 +53,11 @@ export async function repairWithoutOutage(
     }
     return perform().finally(() => stopping.delete(node));
   };
-  drill.intercept(async ({ node, op }, perform) => {
-    if (STOPPING_OPERATIONS.includes(op)) return stop(drill.node(node), perform);
-    const answer = await perform();
-    if (!repliesToLose.delete(op)) return answer;
-    drill.note(`${op} is carried out, and its reply is lost`);
-    throw new EtcdError({ code: 'no-answer', message: `${node}: request timed out` });
-  });
+  drill.intercept((request, perform) =>
+    STOPPING_OPERATIONS.includes(request.op)
+      ? stop(drill.node(request.node), perform)
+      : loseReplies(request, perform),
+  );
   // An outage comes before any error of the repair, as it may be the cause.
   await drill.repair().finally(() =>
     drill.expect(firstOutage === undefined, {

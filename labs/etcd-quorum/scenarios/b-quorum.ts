@@ -114,9 +114,9 @@ const allDisks: ServerScenario<'etcd'> = {
     const node = drill.node('n1');
     const workload = await writeBeforeOutage(drill, node);
     await backUp(drill, node, 2);
-    if (pickBySeed(drill, [true, false, true])) {
-      node.damage(await backUp(drill, node, 3), { from: 'writes/', to: 'wr1tes/' });
-      drill.note('snapshot-3.db is damaged');
+    for (const number of pickBySeed(drill, [[3, 4], [], [3]])) {
+      node.damage(await backUp(drill, node, number), { from: 'writes/', to: 'wr1tes/' });
+      drill.note(`snapshot-${number}.db is damaged`);
     }
     await injectOutage(drill, drill.cluster.nodes, 'wipe');
     await drill.repair();

@@ -9,6 +9,7 @@ import {
   write,
 } from '../../kit/etcd.ts';
 import { expectRepaired, rememberIds, startWorkload } from '../checks/cluster.ts';
+import { losingFirstReplies } from '../checks/lost-replies.ts';
 import { QUOTA_BYTES } from '../contract.ts';
 
 const formatMegabytes = (bytes: number) => `${(bytes / 1e6).toFixed(1)} MB`;
@@ -52,6 +53,7 @@ const full: ServerScenario<'etcd'> = {
     );
     for (const node of nodes) await read(drill, node, 'any');
     drill.note(`a client has written ${key} again and again: alarm NOSPACE`);
+    if (drill.seed % 2 === 0) drill.intercept(losingFirstReplies(drill, ['compact', 'disarm']));
     await drill.repair();
     await expectRepaired(drill, workload);
     await expectValue(drill, key, value);

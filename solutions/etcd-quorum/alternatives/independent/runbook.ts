@@ -113,7 +113,13 @@ async function restoreAll({ nodes, archiveDir }: EtcdCluster): Promise<void> {
 }
 
 async function reclaimSpace(contact: EtcdNode, nodes: readonly EtcdNode[]): Promise<void> {
-  await contact.compact((await statusOf(contact)).revision);
+  const { revision } = await statusOf(contact);
+  await retry('the history is compacted', () =>
+    contact.compact(revision).then(
+      () => true,
+      (error) => error.code === 'compacted',
+    ),
+  );
   for (const node of nodes) {
     await retry(`${node.name} has shrunk`, async () => {
       await node.defragment();
