@@ -151,4 +151,17 @@ export default defineMutants([
       },
     ],
   },
+  client('readers-at-repeatable-read', {
+    bug: 'A transaction that only reads runs at REPEATABLE READ, where no conflict of it is tracked.',
+    killedBy: 'B4',
+    find: 'session.query(`BEGIN',
+    replace:
+      "session.query(operations.every(([f]) => f === 'r') ? 'BEGIN ISOLATION LEVEL REPEATABLE READ' : `BEGIN",
+  }),
+  client('blind-writers-at-read-committed', {
+    bug: 'A transaction that only appends runs at READ COMMITTED, where no conflict of it is tracked.',
+    killedBy: 'B4',
+    find: 'session.query(`BEGIN',
+    replace: "session.query(operations.every(([f]) => f === 'append') ? 'BEGIN' : `BEGIN",
+  }),
 ]);

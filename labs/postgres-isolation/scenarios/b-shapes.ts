@@ -4,13 +4,14 @@
 import { type Drill, type ServerScenario, sleep } from 'faultlab';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
-/** After an append, a transaction blocks for as long as the grader locks the table `gate`. */
+/** After an append to any list but 6, a transaction blocks while the grader locks the table `gate`. */
 const SCHEMA = `
   CREATE TABLE lists (key int PRIMARY KEY, items int[] NOT NULL);
   CREATE TABLE gate ();
   CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS $$
   BEGIN LOCK TABLE gate IN ACCESS SHARE MODE; RETURN new; END $$;
-  CREATE TRIGGER pass AFTER INSERT OR UPDATE ON lists FOR EACH ROW EXECUTE FUNCTION pass();`;
+  CREATE TRIGGER pass AFTER INSERT OR UPDATE ON lists
+    FOR EACH ROW WHEN (new.key <> 6) EXECUTE FUNCTION pass();`;
 
 const transact = (drill: Drill, ...operations: ListOperation[]) =>
   drill.call<TransactionEnd>('transact', [operations]);
@@ -64,23 +65,49 @@ async function expectOneSnapshot(drill: Drill): Promise<void> {
   await Promise.all([writer(), reader()]);
 }
 
-async function expectSurvivesDeadlock(drill: Drill): Promise<void> {
-  const { primary } = drill.cluster;
-  const gate = await primary.connect('gate');
+/** Locks the gate, and returns the session whose end opens it. */
+async function closeGate({ cluster }: Drill) {
+  const gate = await cluster.primary.connect('gate');
   await gate.query('BEGIN; LOCK TABLE gate');
-  const openGate = async () => {
-    // A client that sends one transaction at a time never has two that wait, and no deadlock
-    // either.
-    for (let polls = 0; polls < 60; polls++) {
-      if ((await primary.sql('SELECT FROM pg_locks WHERE NOT granted')).length >= 2) break;
-      await sleep(50);
-    }
-    await gate.close();
-  };
+  return gate;
+}
+
+/** Gives up after 3 s: a client that sends one transaction at a time never has two that wait. */
+async function waitForBlocked({ cluster }: Drill, count: number): Promise<void> {
+  for (let polls = 0; polls < 60; polls++) {
+    if ((await cluster.primary.sql('SELECT FROM pg_locks WHERE NOT granted')).length >= count)
+      return;
+    await sleep(50);
+  }
+}
+
+/** The read-only anomaly (Fekete et al. 2004). PostgreSQL sees it only if all three are SERIALIZABLE. */
+async function expectNoReadOnlyAnomaly(drill: Drill): Promise<void> {
+  const gate = await closeGate(drill);
+  const slow = transact(drill, ['r', 6, null], ['append', 7, 1]);
+  const reader = waitForBlocked(drill, 1)
+    .then(() => transact(drill, ['append', 6, 2]))
+    .then(() => transact(drill, ['r', 6, null], ['r', 7, null]));
+  // A client that takes locks makes the other two wait for the first.
+  const opened = Promise.race([reader, sleep(3000)]).finally(() => gate.close());
+  const [first, third] = await Promise.all([slow, reader, opened]);
+  const saw = (ended: TransactionEnd, step: number, items: string) =>
+    typeof ended !== 'string' && JSON.stringify(ended[step]?.[2]) === items;
+  drill.expect(!(saw(first, 0, '[]') && saw(third, 0, '[2]') && saw(third, 1, '[]')), {
+    ruleId: 'not-serializable',
+    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
+    evidence:
+      'T1 saw list 6 empty and appended to list 7, so it precedes T2, which appended to list 6; T3 saw the append of T2, but not that of T1',
+    lookAt: 'at which level does a transaction run that only reads, or only appends?',
+  });
+}
+
+async function expectSurvivesDeadlock(drill: Drill): Promise<void> {
+  const gate = await closeGate(drill);
   const [one, other] = await Promise.all([
     transact(drill, ['append', 4, 1], ['append', 5, 2]),
     transact(drill, ['append', 5, 3], ['append', 4, 4]),
-    openGate(),
+    waitForBlocked(drill, 2).then(() => gate.close()),
   ]);
   drill.expect(Array.isArray(one) && Array.isArray(other), {
     ruleId: 'deadlock-is-final',
@@ -102,6 +129,7 @@ const shapes: ServerScenario = {
     await expectReadsOwnWrites(drill);
     await expectSurvivesDeadlock(drill);
     await expectOneSnapshot(drill);
+    await expectNoReadOnlyAnomaly(drill);
   },
 };
 
