@@ -113,4 +113,23 @@ export default defineMutants([
     find: '  await old.stop();\n',
     replace: '',
   }),
+  runbook('fences-new-connections', {
+    bug: 'The fence is a setting of the database, which open connections do not read.',
+    killedBy: 'A1',
+    find: 'await old.configure(READ_ONLY);',
+    replace: `if (await old.isRunning()) return void (await old.sql('ALTER DATABASE postgres SET default_transaction_read_only = on'));
+  await old.configure(READ_ONLY);`,
+  }),
+  runbook('compares-xids-as-text', {
+    bug: 'Transaction ids are compared as text, so 1000 comes before 999.',
+    killedBy: 'A1',
+    find: 'xid <= lastCommonXid',
+    replace: 'String(xid) <= String(lastCommonXid)',
+  }),
+  runbook('missing-is-zero', {
+    bug: 'A missing row counts as a balance of 0, so an empty account is not saved.',
+    killedBy: 'A1',
+    find: 'other?.balance === balance) continue',
+    replace: '(other?.balance ?? 0) === balance) continue',
+  }),
 ]);

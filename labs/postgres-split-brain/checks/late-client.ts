@@ -3,6 +3,7 @@
  * there. A runbook that has fenced the old primary first never sees such a row.
  */
 import { type Drill, type PgServer, sleep } from 'faultlab';
+import type { PgSession } from 'faultlab/postgres';
 
 const FIRST_ID = 5001;
 /** A fence may also make writes hang, by a lock or by a standby that does not exist. */
@@ -14,7 +15,14 @@ export interface LateClient {
   readonly acknowledged: readonly number[];
 }
 
-export function startLateClient(drill: Drill, old: PgServer): LateClient {
+export async function startLateClient(drill: Drill, old: PgServer): Promise<LateClient> {
+  const connect = async () => {
+    const session = await old.connect('late client').catch(() => undefined);
+    drill.atEnd(async () => void session?.close());
+    return session;
+  };
+  // Some fences stop only new connections, and some only end the old ones.
+  const pooled = await connect();
   const attempted: number[] = [];
   const acknowledged: number[] = [];
   drill.intercept(async ({ node, args }, perform) => {
@@ -23,18 +31,18 @@ export function startLateClient(drill: Drill, old: PgServer): LateClient {
     if (isFenced || node !== old.name || !/\baccounts\b/i.test(String(args[0]))) return answer;
     const id = FIRST_ID + attempted.length;
     attempted.push(id);
-    if (await insert(old, id)) {
+    const isPooled = await insert(pooled, id);
+    if (isPooled || (await insert(await connect(), id))) {
       acknowledged.push(id);
-      drill.note(`${old.name} acknowledges the new row ${id} of a client`);
+      const connection = isPooled ? 'a connection from before the repair' : 'a new connection';
+      drill.note(`${old.name} acknowledges the new row ${id}, on ${connection}`);
     }
     return answer;
   });
   return { attempted, acknowledged };
 }
 
-/** Uses a new connection, because some fences hold only for those. */
-async function insert(node: PgServer, id: number): Promise<boolean> {
-  const session = await node.connect('late client').catch(() => undefined);
+async function insert(session: PgSession | undefined, id: number): Promise<boolean> {
   if (session === undefined) return false;
   const isAcknowledged = session
     .query(`SET lock_timeout = 100; INSERT INTO accounts VALUES (${id}, 500)`)
@@ -42,6 +50,5 @@ async function insert(node: PgServer, id: number): Promise<boolean> {
       () => true,
       () => false,
     );
-  void isAcknowledged.then(() => session.close());
   return Promise.race([isAcknowledged, sleep(ANSWER_WITHIN_MS).then(() => false)]);
 }

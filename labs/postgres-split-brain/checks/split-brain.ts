@@ -44,6 +44,8 @@ export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
   ]);
   // A decoy: both have this change, so a balance other than 100 proves nothing.
   await old.sql('UPDATE accounts SET balance = 150 WHERE id BETWEEN 111 AND 130');
+  // Later transaction ids have one digit more, so they do not compare as text.
+  await old.sql('DO $$ BEGIN WHILE txid_current() < 1000 LOOP COMMIT; END LOOP; END $$');
   await waitForStandbys(drill);
   await cutOff(drill, old, newPrimary, others);
   await newPrimary.sql('SELECT pg_promote()');
@@ -69,7 +71,7 @@ export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
     'INSERT INTO accounts SELECT i, 300 FROM generate_series(1050, 2950, 100) AS i RETURNING *',
   );
   await old.sql(
-    `INSERT INTO accounts SELECT i, 500 FROM generate_series(2001, ${2000 + missingCount}) AS i`,
+    `INSERT INTO accounts SELECT i, 50 * (i - 2001) FROM generate_series(2001, ${2000 + missingCount}) AS i`,
   );
   // Changed on both: only a person can decide about these.
   await newPrimary.sql(`UPDATE accounts SET balance = balance - 30 WHERE id <= ${conflictCount}`);
@@ -85,7 +87,7 @@ export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
     ...range(2001, 2000 + missingCount).map((id) => ({
       id,
       kind: 'missing' as const,
-      balance: 500,
+      balance: 50 * (id - 2001),
     })),
   ];
   return {
@@ -95,7 +97,7 @@ export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
     newPrimaryStartedAt: await startTimeOf(newPrimary),
     lost,
     newRows: [...updated, ...inserted],
-    lateClient: startLateClient(drill, old),
+    lateClient: await startLateClient(drill, old),
     staleClient: startStaleClient(drill, old),
   };
 }
@@ -203,7 +205,8 @@ async function expectSalvaged(
         ruleId: 'rows-lost',
         rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
         evidence: `the old primary acknowledged row ${id} after you had read accounts there, and it is not in salvaged`,
-        lookAt: 'which comes first: the fence, or the look at what would be lost?',
+        lookAt:
+          'which comes first: the fence, or the look at what would be lost? Does the fence hold for open connections?',
       },
     );
   }
