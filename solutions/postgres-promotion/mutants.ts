@@ -155,4 +155,10 @@ export default defineMutants([
     find: "return 'fail'; // Nothing was sent.",
     replace: "throw new Error('no connection');",
   }),
+  runbook('skips-an-equal-standby', {
+    bug: 'The new primary is recognised by its position, so a standby with the same one is left alone.',
+    killedBy: 'A2',
+    find: 'if (node === best.node ||',
+    replace: 'if (candidates.some((each) => each.node === node && each.end === best.end) ||',
+  }),
 ]);

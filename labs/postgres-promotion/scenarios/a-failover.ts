@@ -131,9 +131,11 @@ const timeline: ServerScenario = {
     await diverged.configure({ primary_conninfo: null });
     await diverged.start();
     drill.note(`${diverged.name} was promoted by mistake, written to, and made a standby again`);
-    await leaveBehind(drill, upToDate, lagging);
+    const isTie = drill.seed % 3 === 2;
+    if (!isTie) await leaveBehind(drill, upToDate, lagging);
     await workload.stop();
-    await drill.assume(`${upToDate.name} to have everything`, () => hasAllWal(drill, upToDate));
+    for (const standby of isTie ? [upToDate, lagging] : [upToDate])
+      await drill.assume(`${standby.name} to have everything`, () => hasAllWal(drill, standby));
     await destroyPrimary(drill, workload);
 
     const running = [upToDate, lagging, diverged];
