@@ -139,4 +139,16 @@ export default defineMutants([
     replace:
       "if ((await n1.sql('SELECT FROM pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL')).length > 0)",
   }),
+  runbook('drops-one-slot', {
+    bug: 'Only the first abandoned slot is dropped.',
+    killedBy: 'A1',
+    find: 'const { name } of slots)',
+    replace: 'const { name } of slots.filter((slot) => !inUse.includes(slot.name)).slice(0, 1))',
+  }),
+  runbook('kilobytes-as-bytes', {
+    bug: 'The kilobytes of df are compared with bytes of WAL.',
+    killedBy: 'B2',
+    find: 'free: free * 1024, size: (used + free) * 1024',
+    replace: 'free, size: used + free',
+  }),
 ]);

@@ -23,7 +23,7 @@ const CUT_OFF_AT_MB = 14;
 const CORE_FILES = Array.from({ length: 24 }, (_, i) => `core.${4711 + i}`);
 
 interface DiskLayout {
-  readonly orphanSlot: string;
+  readonly orphanSlots: readonly string[];
   readonly disposable: string;
   readonly needed: string;
 }
@@ -31,7 +31,8 @@ interface DiskLayout {
 function layoutOf(seed: number): DiskLayout {
   const [disposable = '', needed = ''] =
     seed % 2 === 1 ? ['dump-2019.sql', 'exports.csv'] : ['exports.csv', 'dump-2019.sql'];
-  return { orphanSlot: ['reports', 'n3', 'old_standby'][seed % 3] as string, disposable, needed };
+  const slot = ['reports', 'n3', 'old_standby'][seed % 3] as string;
+  return { orphanSlots: seed % 2 === 1 ? [slot] : [slot, 'migration'], disposable, needed };
 }
 
 /** Creates the files next to the data directory, and the NOTES file that describes them. */
@@ -121,7 +122,8 @@ const full: ServerScenario = {
     const layout = layoutOf(drill.seed);
     const workload = await drill.workload({ to: () => primary.name });
     await createFiles(drill, layout);
-    await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [layout.orphanSlot]);
+    for (const slot of layout.orphanSlots)
+      await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [slot]);
     const before = await identityOf(primary);
     const standbyBefore = await identityOf(standby);
     await fillDisk(drill);

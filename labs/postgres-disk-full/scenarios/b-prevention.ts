@@ -245,9 +245,13 @@ const timelyAlarm: ServerScenario = {
       await primary.sql("INSERT INTO pictures VALUES (repeat('x', 1000000))");
     });
     drill.note('the archive works again, and a table has grown');
-    await withHarmlessSlot(drill, () =>
-      expectAlarms(drill, [{ node: 'n1', cause: 'data' }], 'with a table that has grown'),
-    );
+    await withHarmlessSlot(drill, async () => {
+      const data: Alarm[] = [{ node: 'n1', cause: 'data' }];
+      await expectAlarms(drill, data, 'with a table that has grown');
+      await primary.configure({ archive_command: 'false' });
+      await writeWal(primary, 2);
+      await expectAlarms(drill, data, 'with that table, and 2 MB kept for a slot and the archive');
+    });
   },
 };
 
