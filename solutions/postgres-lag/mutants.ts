@@ -230,4 +230,10 @@ const written = new Map<string, Token>();`,
     find: "WHERE key = $1', [key]);",
     replace: "WHERE key = $1', [key]).catch(() => []);",
   }),
+  router('asks-again-for-a-missing-key', {
+    bug: 'A standby that is far enough is not believed when it has no such key.',
+    killedBy: 'C1',
+    find: 'if (answer) return',
+    replace: 'if (answer?.value !== undefined) return',
+  }),
 ]);

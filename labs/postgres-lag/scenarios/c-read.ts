@@ -137,7 +137,8 @@ async function failDuringRead(drill: Drill): Promise<void> {
  */
 async function measurePrimaryLoad(drill: Drill, count: number): Promise<number> {
   const before = drill.requests.get('n1') ?? 0;
-  for (let i = 0; i < count; i++) await drill.call('read', [`ann-${i % 4}`, '0/1']);
+  for (let i = 0; i < count; i++)
+    await drill.call('read', [i % 3 === 0 ? 'never-written' : `ann-${i % 4}`, '0/1']);
   return (100 * ((drill.requests.get('n1') ?? 0) - before)) / count;
 }
 
@@ -165,7 +166,7 @@ const fresh: ServerScenario = {
       ruleId: 'primary-reads',
       rule: 'Standbys serve what they can: at most 20 of 100 such reads touch n1 (handout, The contract)',
       evidence: `50 reads of what all nodes had replayed long ago sent ${share / 2} statements to n1`,
-      lookAt: 'who could have answered these reads?',
+      lookAt: 'who could have answered these reads, including those of a key that does not exist?',
     });
     await expectOddValues(drill);
   },
