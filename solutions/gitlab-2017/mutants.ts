@@ -205,4 +205,17 @@ export default defineMutants([
     find: 'node.baseBackup(source.name)',
     replace: "node.baseBackup('n1')",
   }),
+  runbook('prefers-the-standby', {
+    bug: 'The data of the standby is taken for the newest copy, however long ago it stopped.',
+    killedBy: 'F1',
+    find: 'await restore(spare, primary, best.path);',
+    replace: 'await restore(spare, primary, standbyData ?? best.path);',
+  }),
+  runbook('backup-throws-when-down', {
+    bug: 'The backup job asks n1 before it handles errors, and throws when n1 is down.',
+    killedBy: 'F2',
+    find: '  // Use a new file name,',
+    replace: `  await primary.sql('SELECT 1');
+  // Use a new file name,`,
+  }),
 ]);

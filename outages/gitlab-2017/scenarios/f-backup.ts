@@ -101,6 +101,9 @@ const verifiedBackup: ServerScenario = {
       evidence: `${fault}, and backup returned ${'path' in secondAnswer ? secondAnswer.path : ''} as if all was well`,
       lookAt: 'what does the job go by when it says that all is well?',
     });
+    await primary.stop();
+    drill.note('n1 is down');
+    await callBackup(drill);
   },
 };
 

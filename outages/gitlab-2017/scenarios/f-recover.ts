@@ -23,6 +23,10 @@ async function createCopies(drill: Drill, workload: Workload): Promise<BackupCop
   const standby = drill.node('n2');
   const variant = drill.seed % 3;
   await takeSnapshot(drill, workload, '01-31T01.00');
+  if (variant === 2) {
+    await standby.stop();
+    drill.note('n2 is stopped, and keeps its data');
+  }
   await waitForWrites(drill, workload, 30);
   const defects = { torn: variant === 0, damaged: variant === 2 };
   const staging = await takeSnapshot(drill, workload, '01-31T17.20', {
@@ -34,7 +38,10 @@ async function createCopies(drill: Drill, workload: Workload): Promise<BackupCop
   const options = [{ empty: true }, { truncated: true }, {}][variant] ?? {};
   const nightly = await takeDump(drill, workload, '01-31T21.00.sql', options);
   await waitForWrites(drill, workload, 10);
-  if (variant === 2) await takeDump(drill, workload, '01-31T22.00.sql', { truncated: true });
+  if (variant === 2) {
+    await takeDump(drill, workload, '01-31T22.00.sql', { truncated: true });
+    return nightly;
+  }
   const idsOnStandby = acknowledgedIds(workload);
   if (variant === 0) {
     await drill.assume('n2 to have these writes', async () => {
@@ -53,7 +60,7 @@ async function createCopies(drill: Drill, workload: Workload): Promise<BackupCop
   }
   await standby.remove();
   drill.note('n2 is wiped, to be rebuilt');
-  return variant === 1 ? staging : nightly;
+  return staging;
 }
 
 const leastLoss: ServerScenario = {
