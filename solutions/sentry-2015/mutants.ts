@@ -200,4 +200,10 @@ export default defineMutants([
     replace: `  await n1.sql('CREATE TABLE incident (note text)');
   for (const holder of await holdersOf(n1)) {`,
   }),
+  runbook('names-one-slot', {
+    bug: 'Of several old slots, only one is named.',
+    killedBy: 'F2',
+    find: '...slots.map(',
+    replace: '...slots.slice(0, 1).map(',
+  }),
 ]);

@@ -99,7 +99,8 @@ const inTime: ServerScenario = {
     await workload.stop();
     const isSlot = drill.seed % 3 !== 2;
     const isSession = drill.seed % 3 !== 1;
-    if (isSlot) await createSlot(primary, FORGOTTEN_SLOT);
+    const oldSlots = isSlot ? [FORGOTTEN_SLOT, 'warehouse_export'] : [];
+    for (const name of oldSlots) await createSlot(primary, name);
     await advanceXid(drill, primary, HALF_MILLIONS - MARGIN_MILLIONS);
     await expectNoAlarm(drill, 'a little less than half of the transactions are used up');
     await advanceXid(drill, primary, HALF_MILLIONS + MARGIN_MILLIONS);
@@ -112,7 +113,7 @@ const inTime: ServerScenario = {
     await reader.query('BEGIN ISOLATION LEVEL REPEATABLE READ');
     await reader.query('SELECT count(*) FROM consumers');
     await reader.query("INSERT INTO consumers VALUES ('planned', 'not yet')");
-    const holders: Holder[] = isSlot ? [{ kind: 'slot', name: FORGOTTEN_SLOT }] : [];
+    const holders = oldSlots.map((name): Holder => ({ kind: 'slot', name }));
     if (isSession) {
       const session = await primary.connect('nightly report');
       drill.atEnd(() => session.close());
@@ -130,7 +131,7 @@ const inTime: ServerScenario = {
     await primary.sql(
       "SELECT pg_terminate_backend(pid, 15000) FROM pg_stat_activity WHERE application_name LIKE '% report'",
     );
-    if (isSlot) await primary.sql('SELECT pg_drop_replication_slot($1)', [FORGOTTEN_SLOT]);
+    for (const name of oldSlots) await primary.sql('SELECT pg_drop_replication_slot($1)', [name]);
     drill.note('nothing holds freezing back any more, and nobody has vacuumed');
     await expectAlarm(drill, [], 'is the danger over when nobody is to blame?');
     await primary.sql('VACUUM (FREEZE)');
