@@ -9,8 +9,8 @@ import { entryFromIndependent } from '../edits.ts';
 export const forcing = (next: string): Variant['edit'] => [
   {
     file: 'recovery.ts',
-    find: 'import { waitUntilServing }',
-    replace: "import { replace } from './members.ts';\nimport { waitUntilServing }",
+    find: 'import { statusOf',
+    replace: "import { replace } from './members.ts';\nimport { statusOf",
   },
   {
     file: 'recovery.ts',
