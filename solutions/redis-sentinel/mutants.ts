@@ -228,4 +228,26 @@ export default defineMutants([
     replace:
       "await retryCommand(dead, 'REPLICAOF', best.address.host, (await best.info('server')).tcp_port);",
   }),
+  ledger('knows-two-refusals', {
+    bug: 'Only READONLY and NOREPLICAS count as refusals.',
+    killedBy: 'A3',
+    find: "(error as RedisError).code === 'no-answer' ?",
+    replace: '!/READONLY|NOREPLICAS/.test(String(error)) ?',
+  }),
+  ledger('waits-again-elsewhere', {
+    bug: 'An unconfirmed write gets a second WAIT, on a connection that has written nothing.',
+    killedBy: 'A2',
+    find: 'return write(session, entry).finally(',
+    replace: `const command = (...args) => session.command(...args).catch((error) => {
+    if (args[0] !== 'WAIT') throw error;
+    return master.connect().then((other) => other.command(...args));
+  });
+  return write({ command }, entry).finally(`,
+  }),
+  runbook('sorts-offsets-as-text', {
+    bug: 'The offsets are sorted as text, so 9500 comes after 12000.',
+    killedBy: 'B2',
+    find: 'Math.max(...offsets)',
+    replace: 'offsets.toSorted().at(-1)',
+  }),
 ]);

@@ -95,7 +95,8 @@ const cutOff: ServerScenario<'redis'> = {
           drill.cluster.links.cut(minorityNode.name, majorityNode.name);
       drill.note(`${master.name} and ${stale.name} are cut from the other nodes`);
     };
-    await ledger.append(beforeWrite(partition));
+    const loss = drill.seed % 2 === 0 ? { losesRequest: firstWith('WAIT') } : {};
+    await ledger.append((entry) => ({ ...beforeWrite(partition)(entry), ...loss }));
     // Partition anyway if the client gave up before it wrote.
     if (!drill.cluster.links.isCut(master.name, successor.name)) partition();
     await failOver(drill, majority);
@@ -145,6 +146,9 @@ const indeterminate: ServerScenario<'redis'> = {
     await drill.assume(`${successor.name} to miss its replica`, ignoringErrors(isAlone));
     drill.note(`${successor.name} has no replica, and min-replicas-to-write is 1`);
     await ledger.expect('fail', `while ${successor.name} answered NOREPLICAS`);
+    await withRetries(() => successor.command('CONFIG', 'SET', 'maxmemory', 1));
+    drill.note(`${successor.name} has reached its maxmemory`);
+    await ledger.expect('fail', `while ${successor.name} answered OOM`);
     await ledger.audit(successor);
   },
 };

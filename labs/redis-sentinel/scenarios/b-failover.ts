@@ -11,6 +11,7 @@ import {
   type RedisServer,
   rolesOf,
   setPriority,
+  withRetries,
 } from '../checks/steps.ts';
 import { SILENCE_MAX_SECONDS } from '../contract.ts';
 
@@ -95,6 +96,13 @@ async function leaveBehind(drill: RedisDrill, ...replicas: RedisServer[]): Promi
   return workload;
 }
 
+/** Writes until the replication offset has one digit more, so that offsets do not compare as text. */
+async function lengthenOffset(master: RedisServer): Promise<void> {
+  const { master_repl_offset: offset = '0' } = await withRetries(() => master.info());
+  const padding = 'x'.repeat(10 ** offset.length - Number(offset));
+  await withRetries(() => master.command('PUBLISH', 'padding', padding));
+}
+
 const lostDisk: ServerScenario<'redis'> = {
   id: 'B2',
   title: 'the master has lost its disk, and the replica with all writes takes over',
@@ -108,6 +116,7 @@ const lostDisk: ServerScenario<'redis'> = {
     await setPriority(drill, ranked, priority, sentinels);
     const workload = await leaveBehind(drill, other);
     await workload.stop();
+    if (drill.seed % 2 === 1) await lengthenOffset(master);
     await catchUp(drill, master, successor);
     if (drill.seed % 2 === 0) await hardenServers(drill);
     const expectStillHardened = await rememberHardening(drill);
