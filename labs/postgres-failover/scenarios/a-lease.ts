@@ -58,6 +58,13 @@ async function leaveBehind(
   const { links } = drill.cluster;
   links.cut('n1', lagging.name);
   drill.note(`${lagging.name} receives nothing from n1 any more`);
+  // Positions of different lengths do not compare as text.
+  if (drill.seed % 2 === 1)
+    await drill.assume(
+      'positions to get another digit',
+      async () =>
+        (await drill.node('n1').sql("SELECT WHERE pg_switch_wal() > '0/1000000'")).length > 0,
+    );
   const acknowledgedBefore = workload.acknowledged;
   await drill.assume(`${lagging.name} to lack writes`, async () => {
     return (
@@ -65,6 +72,18 @@ async function leaveBehind(
       (await receivedLsn(upToDate)) > (await receivedLsn(lagging)) + 2000n
     );
   });
+}
+
+/** The primary is back before its lease has run out, with a controller that remembers nothing. */
+async function rebootPrimary(context: FailoverContext): Promise<void> {
+  const { drill, members } = context;
+  const all = ['n1', 'n2', 'n3'];
+  await expectRejoined(context);
+  const { name } = await expectPrimary(context, all, 'with all machines back');
+  await members.crash(name);
+  await members.boot(name);
+  drill.note(`the machine of ${name} has lost its power, and is back at once`);
+  await expectPrimary(context, all, `after the reboot of ${name}`);
 }
 
 const primaryDies: ServerScenario = {
@@ -89,6 +108,7 @@ const primaryDies: ServerScenario = {
       drill.cluster.links.heal();
       await members.boot('n1');
       drill.note('the machine of n1 is back');
+      if (drill.seed % 2 === 0) await rebootPrimary(context);
       await expectConverged(context, 'which of the two standbys had the last commit?');
     }),
 };
