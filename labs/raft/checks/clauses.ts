@@ -65,7 +65,7 @@ const SAFETY: readonly RaftClause[] = [
   {
     id: 'terms',
     text: 'Terms only grow. A request of an older term is refused, and a reply has the current term.',
-    rules: ['stale-term'],
+    rules: ['stale-term', 'first-term'],
   },
   {
     id: 'log-matching',

@@ -13,10 +13,10 @@ import {
 import { isLeaderMessage } from '../checks/messages.ts';
 import { actions, drawPlan } from '../checks/plans/steady.ts';
 import { COSTLY, RANDOM, SCRIPTED } from '../checks/seeds.ts';
-import { lastIndexIn } from '../checks/steps.ts';
+import { firstFollowerOf, lastIndexIn } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { ELECTION_WITHIN_MS, raft } from '../checks/workload.ts';
+import { ELECTION_WITHIN_MS, LATE_ELECTION_WITHIN_MS, raft } from '../checks/workload.ts';
 
 /** Delays all votes, so that they reach candidates that have gone on to a later term. */
 function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
@@ -31,6 +31,39 @@ function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
   raft(cluster).elect(cluster.nodes, 5000);
 }
 
+/** Lets a candidate win after its timer has begun the next pre-vote, whose replies come later still. */
+function delayPreVotesPastVictory(cluster: RaftCluster, leader: NodeId): void {
+  const candidate = firstFollowerOf(cluster, leader);
+  cluster.run(200);
+  cluster.isolate(leader);
+  cluster.note(`only ${candidate} is heard, and once it has asked for votes, replies are late`);
+  let hasAsked = false;
+  cluster.filter((m) => {
+    if (m.kind === 'reply') return hasAsked ? 600 : undefined;
+    if (m.from !== candidate) return 'drop';
+    hasAsked ||= m.method === 'requestVote';
+    return undefined;
+  });
+  cluster.run(2000);
+  cluster.filter(undefined);
+  cluster.heal();
+  raft(cluster).elect(cluster.nodes, 5000);
+}
+
+/** Changes leaders until one has led three times. A timer left from an earlier term then shows. */
+function electRepeatedly(cluster: RaftCluster): void {
+  const agree = () => expectAgreedLeader(cluster, cluster.nodes, LATE_ELECTION_WITHIN_MS);
+  const leaders: NodeId[] = [];
+  for (let leader = agree(); leaders.filter((id) => id === leader).length < 2; leader = agree()) {
+    leaders.push(leader);
+    cluster.isolate(leader);
+    raft(cluster).elect(without(cluster.nodes, leader));
+    cluster.heal();
+  }
+  cluster.run(500);
+  expectCalm(cluster, 700);
+}
+
 export const election: readonly Scenario<RaftContract>[] = [
   {
     id: 'A1',
@@ -43,7 +76,19 @@ export const election: readonly Scenario<RaftContract>[] = [
       const workload = raft(cluster);
       // All messages have the same latency, so only randomised timeouts can break a tie.
       cluster.network({ minMs: 8, typicalMs: 8, tailChance: 0 });
+      let firstTerm: number | undefined;
+      cluster.filter((m) => {
+        if (m.method === 'requestVote') firstTerm ??= m.args.term;
+        return undefined;
+      });
       expectFollowed(cluster, workload.elect());
+      cluster.expect(firstTerm === 1, {
+        kind: 'contract',
+        ruleId: 'first-term',
+        rule: 'The first election is for term 1 (contract, Term; Raft Figure 2)',
+        evidence: `the first requestVote was for term ${firstTerm}`,
+        lookAt: 'in which term does a node begin, and by how much does a candidate raise it?',
+      });
     },
   },
   {
@@ -80,6 +125,7 @@ export const election: readonly Scenario<RaftContract>[] = [
         rule: 'A node that sees a higher term becomes a follower (Raft §5.1)',
         evidence: `2 s after the network healed: ${workload.describe()}`,
       });
+      if (cluster.seed % 2 === 0) electRepeatedly(cluster);
     },
   },
   {
@@ -164,6 +210,7 @@ export const election: readonly Scenario<RaftContract>[] = [
       cluster.network({ tailChance: 0, duplicateChance: 0 });
       const leader = raft(cluster).elect(cluster.nodes, 5000);
       if (cluster.seed % 3 === 1) delayVotesPastTerm(cluster, leader);
+      if (cluster.seed % 6 === 2) delayPreVotesPastVictory(cluster, leader);
     },
   },
   {

@@ -412,10 +412,14 @@ export const replication: readonly Scenario<RaftContract>[] = [
     lookAt: 'how much does one AppendEntries carry at most? (handout, The contract)',
     run(cluster) {
       const workload = raft(cluster);
-      const { leader } = workload.commit();
-      const isolated = firstFollowerOf(cluster, leader);
+      // On even seeds it is away from the start, so it also misses the leader's no-op.
+      const isolated =
+        cluster.seed % 2 === 0
+          ? cluster.ids.n3
+          : firstFollowerOf(cluster, workload.commit().leader);
       const rest = without(cluster.nodes, isolated);
       cluster.isolate(isolated);
+      const leader = workload.elect(rest);
       const large = 'x'.repeat(50_000);
       for (let i = 0; i < 30; i++) {
         workload.propose(leader, `${workload.newCommand()} ${large}`);

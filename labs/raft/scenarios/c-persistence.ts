@@ -14,6 +14,7 @@ import {
   crashWhileProposing,
   disarmAndRestartAll,
   dropCampaignsOf,
+  dropEntriesTo,
   electAndCommit,
   firstFollowerOf,
   isCampaign,
@@ -83,6 +84,89 @@ function interruptCandidate(cluster: RaftCluster, node: NodeId): void {
   workload.commit({ withinMs: 6000 });
 }
 
+/** Each command of a burst comes during the fsync of the one before. The last must be written, too. */
+function proposeDuringFsyncs(cluster: RaftCluster): void {
+  const workload = raft(cluster);
+  const leader = workload.elect();
+  const nodes = [leader, firstFollowerOf(cluster, leader)];
+  const fsyncs = () => cluster.boundaryCount(leader, 'fsync');
+  cluster.partition(nodes);
+  cluster.disk(leader, { fsyncMs: 10 });
+  cluster.note(`commands reach ${leader} while it is writing earlier ones`);
+  for (let burst = 2; burst <= 12; burst++) {
+    workload.propose(leader);
+    for (let i = 1; i < burst; i++) {
+      cluster.run(2);
+      workload.propose(leader);
+      const before = fsyncs();
+      cluster.runUntil(() => fsyncs() > before, 50);
+    }
+    workload.expectCaughtUp({ nodes });
+  }
+}
+
+/**
+ * A follower must refuse the AppendEntries of a new leader, and first writes its term. Meanwhile a
+ * candidate brings it a higher one. The leader's clock is slow, so that it still awaits the reply.
+ */
+function interruptRefusal(cluster: RaftCluster): void {
+  const workload = raft(cluster);
+  const { n1, n2, n3 } = cluster.ids;
+  electAndCommit(cluster, n1);
+  dropEntriesTo(cluster, n3);
+  workload.commit({ nodes: [n1, n2] });
+  cluster.crash(n3);
+  bounce(cluster, { node: n1 });
+  makeLeader(cluster, n2, [n1, n2]);
+  cluster.clockRate(n2, 0.1);
+  cluster.restart(n3);
+  let hasAsked = false;
+  cluster.filter((m) => {
+    if (m.from !== n3 && m.to !== n3) return 'drop';
+    if (m.kind === 'reply') return m.to === n2 && m.body.term > m.args.term ? 100 : undefined;
+    if (m.from !== n1) return m.from === n2 && hasAsked ? undefined : 'drop';
+    hasAsked ||= m.method === 'requestVote';
+    return hasAsked ? 600 : undefined;
+  });
+  cluster.heal();
+  cluster.runUntil(() => hasAsked, 3000);
+  cluster.disk(n3, { fsyncMs: 1200 });
+  cluster.note(`${n3} is behind, and hears of the terms of ${n2} and ${n1} during one fsync`);
+  cluster.run(600);
+  cluster.disk(n3, { fsyncMs: 1 });
+  cluster.run(2000);
+  cluster.clockRate(n2, 1);
+  cluster.filter(undefined);
+  workload.commit({ withinMs: 6000 });
+}
+
+/** An fsync fails while the replies to a campaign are on their way. They must not wake the node. */
+function failFsyncDuringCampaign(cluster: RaftCluster): void {
+  const workload = raft(cluster);
+  const { leader } = workload.commit();
+  const node = firstFollowerOf(cluster, leader);
+  cluster.disk(node, { fsyncMs: 1500 });
+  cluster.failNextFsync(node);
+  workload.propose(leader);
+  cluster.run(30);
+  cluster.crash(leader);
+  cluster.filter((m) => {
+    if (m.kind === 'reply') return 600;
+    return m.from === node ? undefined : 'drop';
+  });
+  cluster.note(
+    `${node} hears no leader during an fsync, and the replies to its campaigns are late`,
+  );
+  cluster.run(3500);
+  // Nor may a leader, which it hears for a while and then loses.
+  cluster.filter(undefined);
+  cluster.restart(leader);
+  workload.commit({ nodes: without(cluster.nodes, node), withinMs: 6000 });
+  cluster.run(100);
+  cluster.isolate(node);
+  cluster.run(1000);
+}
+
 export const persistence: readonly Scenario<RaftContract>[] = [
   {
     id: 'C1',
@@ -142,8 +226,12 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: SCRIPTED,
     lookAt: 'is the leader’s own copy durable when it is counted? (thesis §10.2.1)',
     run(cluster) {
-      electAndCommit(cluster, cluster.ids.n1);
+      const { n1, n2 } = cluster.ids;
+      // On even seeds the disk is slow from the leader's first entry on, which may be a no-op.
+      if (cluster.seed % 2 === 0) makeLeader(cluster, n1, [n1, n2]);
+      else electAndCommit(cluster, n1);
       expectCountedWhenDurable(cluster);
+      if (cluster.seed % 4 === 3) proposeDuringFsyncs(cluster);
     },
   },
   {
@@ -334,6 +422,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       cluster.disk(n2, { fsyncMs: 1 });
       cluster.heal();
       workload.commit();
+      interruptRefusal(cluster);
     },
   },
   {
@@ -536,8 +625,10 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     seeds: SCRIPTED,
     lookAt: 'does every fsync report to the same place: of a vote, of entries, and at a boot?',
-    run: (cluster) =>
-      crossDiskFaults(cluster, { operations: LOG_OPERATIONS, faults: FAILED_FSYNCS, rounds: 9 }),
+    run(cluster) {
+      crossDiskFaults(cluster, { operations: LOG_OPERATIONS, faults: FAILED_FSYNCS, rounds: 9 });
+      failFsyncDuringCampaign(cluster);
+    },
   },
   {
     id: 'C20',

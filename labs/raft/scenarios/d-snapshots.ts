@@ -15,6 +15,8 @@ import { lastPositionOf } from '../checks/messages.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
 import { shortTerms } from '../checks/plans/leader-changes.ts';
 import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { promisesOf } from '../checks/promises.ts';
+import { receivedStateOf } from '../checks/received-state.ts';
 import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import { expectSecondSnapshotKept, expectSnapshotKept } from '../checks/snapshots.ts';
 import { machinesOf } from '../checks/state-machines.ts';
@@ -28,8 +30,9 @@ import {
   makeLeader,
 } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
-import type { RaftCluster, RaftContract } from '../checks/types.ts';
+import type { RaftCluster, RaftContract, RaftMessage } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
+import type { InstallSnapshotArgs } from '../contract.ts';
 
 const SHORT_TERMS = shortTerms({ hasCrashes: true, hasSnapshots: true });
 
@@ -57,6 +60,95 @@ function overtakeSnapshot(cluster: RaftCluster): void {
   cluster.filter(undefined);
   cluster.run(1500);
   workload.commit();
+}
+
+/**
+ * Commits an entry without `follower`, and gives the others a snapshot of it. If that is sent to the
+ * follower, it arrives at `arrivesMs`, and is returned. The follower then gets only heartbeats.
+ */
+function delayNewSnapshot(
+  cluster: RaftCluster,
+  follower: NodeId,
+  arrivesMs: number,
+): InstallSnapshotArgs | undefined {
+  const nodes = without(cluster.nodes, follower);
+  let index = Number.POSITIVE_INFINITY;
+  let delayed: InstallSnapshotArgs | undefined;
+  cluster.filter((m) => {
+    if (m.from === follower && isCampaign(m)) return 'drop';
+    if (!carriesLogTo(follower, m)) return undefined;
+    if (m.method !== 'installSnapshot' || m.args.lastIncludedIndex < index || delayed)
+      return 'drop';
+    delayed = m.args;
+    return Math.max(1, arrivesMs - cluster.nowMs);
+  });
+  ({ index } = raft(cluster).commit({ nodes }));
+  for (const node of nodes) machinesOf(cluster).takeSnapshot(node);
+  cluster.runUntil(() => delayed !== undefined, 700);
+  return delayed;
+}
+
+const carriesLogTo = (node: NodeId, m: RaftMessage) =>
+  m.to === node && m.kind === 'request' && (m.method === 'installSnapshot' || lastIndexIn(m) > 0);
+
+/** Loses snapshots for so long that their calls time out, which confirms nothing. */
+function loseSnapshots(cluster: RaftCluster): void {
+  const workload = raft(cluster);
+  const follower = firstFollowerOf(cluster, workload.elect());
+  const nodes = without(cluster.nodes, follower);
+  cluster.filter((m) => (carriesLogTo(follower, m) ? 'drop' : undefined));
+  workload.commit({ nodes });
+  for (const node of nodes) machinesOf(cluster).takeSnapshot(node);
+  cluster.note(`for 3 s, all entries and snapshots to ${follower} are lost`);
+  cluster.run(3000);
+  cluster.filter(undefined);
+  workload.expectCaughtUp();
+}
+
+/** Lets a snapshot reach a follower that is still writing a newer one. */
+function reorderSnapshots(cluster: RaftCluster): void {
+  const follower = firstFollowerOf(cluster, raft(cluster).elect());
+  const arrivesMs = cluster.nowMs + 1500;
+  delayNewSnapshot(cluster, follower, arrivesMs + 25);
+  delayNewSnapshot(cluster, follower, arrivesMs);
+  cluster.note(`two snapshots are on their way to ${follower}, and the newer one arrives first`);
+  cluster.disk(follower, { fsyncMs: 60 });
+  cluster.run(Math.max(0, arrivesMs + 400 - cluster.nowMs));
+  cluster.disk(follower, { fsyncMs: 1 });
+  cluster.filter(undefined);
+  raft(cluster).commit({ withinMs: 6000 });
+}
+
+/** Lets a snapshot reach a follower that lacks it, but has gone on to a later term. */
+function delaySnapshotPastTerm(cluster: RaftCluster, { isBooting }: { isBooting: boolean }): void {
+  const workload = raft(cluster);
+  const follower = firstFollowerOf(cluster, workload.elect());
+  const others = without(cluster.nodes, follower);
+  const arrivesMs = cluster.nowMs + 3000;
+  const late = delayNewSnapshot(cluster, follower, arrivesMs);
+  for (const node of others) bounce(cluster, { node });
+  cluster.run(Math.max(0, arrivesMs - 100 - cluster.nowMs));
+  const term = promisesOf(cluster, follower).term.value;
+  if (late !== undefined && late.term < term && cluster.nowMs < arrivesMs) {
+    cluster.note(`${follower} is in term ${term}; a snapshot of term ${late.term} is on its way`);
+    if (isBooting) {
+      cluster.run(Math.max(0, arrivesMs - 1 - cluster.nowMs));
+      cluster.disk(follower, { writeMs: 15 });
+      bounce(cluster, { node: follower });
+    }
+    cluster.run(300);
+    cluster.disk(follower, { writeMs: 0.1 });
+    const isInstalled = machinesOf(cluster).restoredUpTo(follower) === late.lastIncludedIndex;
+    cluster.expect(!isInstalled || receivedStateOf(cluster).hasOwnRpcs, {
+      kind: 'safety',
+      ruleId: 'stale-term',
+      rule: 'A request of an older term is refused (Raft §5.1; Figure 13, 1)',
+      evidence: `${follower} was in term ${term} when installSnapshot of term ${late.term} came from ${late.leaderId}, and has restored it`,
+      lookAt: 'what does the handler of InstallSnapshot compare first?',
+    });
+  }
+  cluster.filter(undefined);
+  workload.commit({ withinMs: 6000 });
 }
 
 /** Lets a snapshot reach a follower that has confirmed entries beyond it, and has applied none. */
@@ -127,6 +219,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       // An older snapshot that is offered after a newer one must be ignored.
       for (const node of cluster.nodes) cluster.invoke(node, 'snapshot', 1, '[]');
       workload.commit();
+      // The files must not grow while the cluster is idle, either.
+      if (cluster.seed % 4 === 0) cluster.run(6000);
       // Snapshots omit the padding of commands, so the log accounts for nearly all disk usage.
       const allowed = proposed / 2;
       for (const node of cluster.nodes) {
@@ -189,6 +283,12 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       'which files hold the snapshot and the rest of the log, and can one be newer than the other?',
     run(cluster) {
       const workload = raft(cluster);
+      if (cluster.seed % 6 === 0) {
+        // The shortest snapshot covers only the first entry.
+        const { leader } = workload.commit();
+        machinesOf(cluster).takeSnapshot(leader, { lag: workload.appliedUpTo(leader) - 1 });
+        expectSnapshotKept(cluster);
+      }
       machinesOf(cluster).snapshotEvery = 4;
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       const commands: string[] = [];
@@ -238,6 +338,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       cluster.filter(undefined);
       workload.commit();
       overtakeSnapshot(cluster);
+      if (cluster.seed % 2 === 0) reorderSnapshots(cluster);
+      else delaySnapshotPastTerm(cluster, { isBooting: cluster.seed % 4 === 3 });
       expectSnapshotKept(cluster);
     },
   },
@@ -465,6 +567,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
           if (draw.chance(0.6)) machinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, 2) });
         },
       });
+      if (cluster.seed % 3 === 1) loseSnapshots(cluster);
       for (let i = 0; i < 2; i++) raft(cluster).commit();
       expectSecondSnapshotKept(cluster, draw.pick(nodes));
     },

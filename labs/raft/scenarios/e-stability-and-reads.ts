@@ -59,6 +59,50 @@ function refuseAheadOfMajority(cluster: RaftCluster): void {
   cluster.run(100);
 }
 
+/** A deposed leader is refused, and is elected again before the refusal arrives. */
+function delayRefusalPastTerm(cluster: RaftCluster, node: NodeId): void {
+  const workload = raft(cluster);
+  const lateMs = 1900;
+  // Its clock is slow, so that it does not resign before it is heard again.
+  cluster.clockRate(node, 0.1);
+  cluster.isolate(node);
+  workload.commit({ nodes: without(cluster.nodes, node) });
+  let isRefused = false;
+  cluster.filter((m) => {
+    if (m.to !== node) return undefined;
+    isRefused ||= m.kind === 'reply';
+    return m.kind === 'reply' ? lateMs : 'drop';
+  });
+  cluster.heal();
+  cluster.runUntil(() => isRefused, 1000);
+  cluster.filter(undefined);
+  cluster.clockRate(node, 1);
+  workload.commit();
+  makeLeader(cluster, node);
+  const again = workload.commit();
+  cluster.run(lateMs);
+  expectUndisturbed(cluster, again, 'only a reply from an earlier term has arrived since');
+}
+
+/** n2 campaigns first, and its request reaches n1 only when n1 has won that term. */
+function delayRequestOfLoser(cluster: RaftCluster): void {
+  const { n1, n2, n3 } = cluster.ids;
+  const lateMs = 2000;
+  let hasAsked = false;
+  cluster.filter((m) => {
+    if (!isCampaign(m) || (m.from === n2 && m.method === 'preVote')) return undefined;
+    if (m.from !== n2 || m.to !== n1) return 'drop';
+    hasAsked = true;
+    return lateMs;
+  });
+  cluster.runUntil(() => hasAsked, 3000);
+  makeLeader(cluster, n1, [n1, n3]);
+  cluster.heal();
+  const first = raft(cluster).commit();
+  cluster.run(lateMs);
+  expectUndisturbed(cluster, first, `only an old requestVote of ${n2} has arrived since`);
+}
+
 export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
   {
     id: 'E1',
@@ -69,6 +113,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     lookAt: 'what happens to the term of a node that cannot win? (thesis §9.6)',
     run(cluster) {
       const workload = raft(cluster);
+      if (cluster.seed % 2 === 0) delayRequestOfLoser(cluster);
       const { leader } = workload.commit();
       const term = workload.termOf(leader);
       const isolated = firstFollowerOf(cluster, leader);
@@ -86,6 +131,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
         rule: 'A node that rejoins does not depose a working leader (pre-vote, thesis §9.6)',
         evidence: `${leader} led term ${term} until ${isolated} came back; now it is term ${currentTerm}`,
       });
+      if (cluster.seed % 2 === 1) delayRefusalPastTerm(cluster, leader);
     },
   },
   {
@@ -316,7 +362,13 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     nodes: 1,
     seeds: SCRIPTED,
     lookAt: 'what does a read wait for when there is nobody to ask?',
-    run: (cluster) => expectReadServed(cluster),
+    run(cluster) {
+      // This read comes before the leader has committed anything, and no other read follows it.
+      read(cluster, raft(cluster).elect());
+      raft(cluster).commit();
+      expectReadsAnswered(cluster, cluster.nodes);
+      expectReadServed(cluster);
+    },
   },
   {
     id: 'E11',
@@ -343,6 +395,11 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
         evidence: `${leader} led term ${term}; 3 s after its heartbeats to ${deaf} began to get lost: ${workload.describe()}`,
       });
       workload.commit({ nodes: rest });
+      if (!usesPreVote(cluster)) return;
+      // If the node has raised its term meanwhile, its first reply deposes the leader.
+      cluster.filter(undefined);
+      workload.commit();
+      expectUndisturbed(cluster, { leader, term }, `${deaf} got no heartbeats for 3 s`);
     },
   },
   {
