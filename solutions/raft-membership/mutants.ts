@@ -343,6 +343,12 @@ export default defineMutants([
     find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
     replace: '    this.#snapshot = snapshot;\n    this.#latest = snapshot;\n  }\n}',
   }),
+  raft('received-snapshot-not-saved', {
+    bug: 'A snapshot from the leader reaches the disk only with the next entry or term.',
+    killedBy: 'D2',
+    find: '      this.#storage.save();\n      this.#restore(',
+    replace: '      this.#restore(',
+  }),
 
   // ── Part E: the transfer of leadership ────────────────────────────────────────────────────────
   leader('timeout-now-at-once', {

@@ -49,9 +49,23 @@ class Operator {
 
   // ── Single calls, which let no time pass ──────────────────────────────────────────────────────
 
+  /** Calls `propose`, and checks that the answer says whether the command is taken. */
   propose(node: NodeId): string {
     const command = `c${++this.#commandCount}`;
-    this.#cluster.invoke(node, 'propose', command);
+    const before = this.#stateIfRunning(node);
+    const answer = this.#cluster.invoke(node, 'propose', command);
+    const after = this.#cluster.inspect(node);
+    if (before === undefined || after === undefined) return command;
+    const isTrue = answer?.isLeader
+      ? before.role === 'leader' && answer.index > before.lastLogIndex
+      : after.lastLogIndex === before.lastLogIndex;
+    this.#cluster.expect(isTrue, {
+      kind: 'contract',
+      ruleId: 'wrong-answer',
+      rule: 'propose returns isLeader: true, with a new index, exactly when a leader takes the command (contract, Proposal)',
+      evidence: `${node}, a ${before.role} whose log ended at index ${before.lastLogIndex}, returned ${JSON.stringify(answer)}; its log now ends at ${after.lastLogIndex}`,
+      lookAt: 'what does propose return on each of its paths, also during a transfer?',
+    });
     return command;
   }
 
@@ -77,7 +91,12 @@ class Operator {
     const before = this.#stateIfRunning(node);
     if (before === undefined) return false;
     const answer = this.#cluster.invoke(node, 'transferLeadership', to);
+    if (!this.#cluster.isUp(node)) return false;
     const { role, configuration } = before;
+    this.#expectAnswer(
+      typeof answer === 'boolean',
+      `${node}, a ${role}, was asked to hand over to ${to}; it returned ${answer}, not true or false`,
+    );
     this.#expectAnswer(
       !answer || (role === 'leader' && to !== node && isVoter(configuration, to)),
       `${node}, a ${role} with ${formatConfiguration(configuration)}, has agreed to hand its leadership to ${to}`,

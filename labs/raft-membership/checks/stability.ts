@@ -11,6 +11,20 @@ import type { RaftCluster } from './types.ts';
 /** Several election timeouts of any reasonable length. */
 const WATCH_MS = 3000;
 
+/** Needs a whole network, and a leader that is a voter. */
+export function expectLeaderStays(cluster: RaftCluster, leader: NodeId, watchMs = WATCH_MS): void {
+  const { committed } = operatorOf(cluster);
+  const term = cluster.inspect(leader)?.term;
+  const isDeposed = () => observedOf(cluster).states.get(leader)?.role !== 'leader';
+  cluster.expect(!cluster.runUntil(isDeposed, watchMs), {
+    ruleId: 'disturbed',
+    rule: 'Neither a removed server nor an old message deposes a leader that is heard (thesis §4.2.3)',
+    evidence: `all of ${formatConfiguration(committed)} heard ${leader}, yet its term ${term} ended at ${formatSeconds(cluster.nowMs)}`,
+    lookAt:
+      'who has begun a new term, and why did the members go along with it? If nobody has, what made the leader step down?',
+  });
+}
+
 /** Needs a whole network and a finished change. Returns the leader. */
 export function expectStableLeader(cluster: RaftCluster, watchMs = WATCH_MS): NodeId {
   const operator = operatorOf(cluster);
@@ -23,14 +37,8 @@ export function expectStableLeader(cluster: RaftCluster, watchMs = WATCH_MS): No
     evidence: `${leader} still leads, ${formatSeconds(REMOVAL_MS)} after ${formatConfiguration(committed)} was committed`,
     lookAt: 'what does a leader look at when its commit index passes a configuration?',
   });
-  const [term, startMs] = [cluster.inspect(leader)?.term, cluster.nowMs];
-  const isDeposed = () => observedOf(cluster).states.get(leader)?.role !== 'leader';
-  cluster.expect(!cluster.runUntil(isDeposed, watchMs), {
-    ruleId: 'disturbed',
-    rule: 'Neither a removed server nor an old message deposes a leader that is heard (thesis §4.2.3)',
-    evidence: `all of ${formatConfiguration(committed)} heard ${leader}, yet its term ${term} ended at ${formatSeconds(cluster.nowMs)}`,
-    lookAt: 'who has begun a new term, and why did the members go along with it?',
-  });
+  const startMs = cluster.nowMs;
+  expectLeaderStays(cluster, leader, watchMs);
   const served = without(cluster.nodes, ...membersOf(committed)).filter(
     (node) => (observedOf(cluster).servedMs.get(node) ?? 0) > startMs,
   );

@@ -65,6 +65,9 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
       crashAll(cluster, [...operator.founders, cluster.draw.pick(operator.spares)]);
       operator.commit();
       restartAll(cluster);
+      const last = operator.change(only(cluster.nodes));
+      // Each half of a joint configuration may be a single voter.
+      operator.change({ voters: [last], learners: without(cluster.nodes, last) });
       operator.change(only(cluster.nodes));
     },
   },

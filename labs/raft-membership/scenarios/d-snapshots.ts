@@ -4,7 +4,7 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { SNAPSHOTS } from '../checks/envelope.ts';
-import { SNAPSHOT_MS } from '../checks/limits.ts';
+import { PROGRESS_MS, SNAPSHOT_MS } from '../checks/limits.ts';
 import { observedOf } from '../checks/observed.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectRestored } from '../checks/stability.ts';
@@ -36,6 +36,28 @@ function replaceLongerLog(cluster: RaftCluster): void {
   operator.commit(others);
   for (const node of others) operator.snapshot(node);
   cluster.heal();
+  operator.commit();
+}
+
+/** A follower misses one entry and gets a snapshot for it. No later entry or term makes it write. */
+function crashAfterReceiving(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const { appliedIndex, restoredIndex } = observedOf(cluster);
+  const follower = anyFollower(cluster, operator.commit());
+  cluster.crash(follower);
+  const index = operator.snapshot(operator.commit());
+  cluster.restart(follower);
+  cluster.runUntil(() => (appliedIndex.get(follower) ?? 0) >= index, PROGRESS_MS);
+  // This is an earlier snapshot, or none, if the leader has kept the entry and sent that.
+  const received = restoredIndex.get(follower) ?? 0;
+  cluster.filter(({ kind, method }) =>
+    kind === 'request' && method === 'installSnapshot' ? 'drop' : undefined,
+  );
+  cluster.run(SNAPSHOT_MS);
+  cluster.crash(follower);
+  cluster.restart(follower);
+  expectRestored(cluster, [follower], received);
+  cluster.filter(undefined);
   operator.commit();
 }
 
@@ -93,6 +115,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       operator.commit();
       restartAll(cluster);
       replaceLongerLog(cluster);
+      crashAfterReceiving(cluster);
     },
   },
   {

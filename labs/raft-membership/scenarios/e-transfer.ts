@@ -3,8 +3,8 @@ import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import { operatorOf } from '../checks/operator.ts';
-import { expectStableLeader, expectTransfer } from '../checks/stability.ts';
-import { addSparesAsLearners, anyFollower, only, SCRIPTED, SWARM } from '../checks/steps.ts';
+import { expectLeaderStays, expectStableLeader, expectTransfer } from '../checks/stability.ts';
+import { anyFollower, only, SCRIPTED, SWARM } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftContract } from '../checks/types.ts';
 
@@ -37,7 +37,8 @@ export const transfer: readonly Scenario<RaftContract>[] = [
         };
         cluster.filter((m) => (isLoaded && m.to === to ? 20 : undefined));
         load();
-        if (isLoaded) cluster.run(50);
+        // Each round asks at another point between two heartbeats.
+        if (isLoaded) cluster.run(50 + 17 * round);
         expectTransfer(cluster, leader, to);
         isLoaded = false;
       }
@@ -60,11 +61,17 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       operator.askForTransfer(leader, to);
       operator.commit();
       cluster.restart(to);
-      const first = addSparesAsLearners(cluster);
+      operator.commit();
+      // No command follows this change, so its entry is the last that is committed.
+      operator.begin(() => ({ voters: operator.founders, learners: operator.spares }));
+      operator.awaitStable();
+      cluster.run(200);
+      const first = operator.awaitStable();
       const second = anyFollower(cluster, first);
       expectTransfer(cluster, first, second);
       expectTransfer(cluster, operator.commit(), first);
-      expectStableLeader(cluster);
+      expectLeaderStays(cluster, first);
+      operator.commit();
     },
   },
   {
