@@ -451,6 +451,12 @@ export default defineMutants([
       },
     ],
   },
+  member('leave-has-no-deadline', {
+    bug: 'leave makes five rounds for each member, which takes too long when many have crashed.',
+    killedBy: 'C9',
+    find: 'round < LEAVE_ROUNDS',
+    replace: 'round < 5 * this.#members.size',
+  }),
   member('leave-rejects', {
     bug: 'leave throws if too few members have answered.',
     killedBy: 'C9',
@@ -464,6 +470,18 @@ export default defineMutants([
     find: 'this.#others.set(update.of, update);',
     replace:
       "if (known === undefined && update.state === 'dead') return undefined;\n    this.#others.set(update.of, update);",
+  }),
+  member('tombstones-not-fetched', {
+    bug: 'After a partition, a member does not learn of incarnations that came and went on the other side.',
+    killedBy: 'C10',
+    find: "if (before === 'dead' && state === 'alive') void this.#fetchTombstones(of);",
+    replace: '',
+  }),
+  memberList('own-incarnation-falls', {
+    bug: 'Old news about a member lowers its own incarnation, so the news that it leaves is ignored.',
+    killedBy: 'C3',
+    find: 'if (least > this.#own.incarnation) ',
+    replace: '',
   }),
   member('asks-three-peers', {
     bug: 'A newcomer asks only the first three of its peers.',

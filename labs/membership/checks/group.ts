@@ -129,6 +129,15 @@ export class Group {
     });
   }
 
+  /** The members leave in quick succession, and are switched off. */
+  leaveInTurn(nodes: readonly NodeId[]): void {
+    for (const node of nodes) {
+      this.scheduleLeave(node, 0);
+      this.#cluster.run(100);
+    }
+    this.awaitDepartures();
+  }
+
   /** Runs until each call of `leave` has resolved, which the run fails unless it does in time. */
   awaitDepartures(): void {
     this.#cluster.runUntil(() => !this.#departures.areDue, 2 * LEAVE_MS);

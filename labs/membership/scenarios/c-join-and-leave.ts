@@ -8,7 +8,7 @@ import { RATE_WINDOW_MS, WARM_UP_MS } from '../checks/limits.ts';
 import { chartMessageRates, expectMessageRate } from '../checks/message-rate.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { expectFewSuspicionsWhileSlow, USUAL_LATENCY } from '../checks/slow-member.ts';
-import type { MembershipContract } from '../checks/types.ts';
+import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { AGREE_MS, PATIENCE_MS } from '../contract.ts';
 import { limits } from './c-limits.ts';
 
@@ -70,28 +70,12 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a member that has left may join again, and leave again',
     points: 3,
     nodes: 9,
-    seeds: SCRIPTED,
+    sizes: [9, 9, 9, 3],
+    seeds: { test: 4, grade: 12 },
     lookAt: 'what do the others still know of its earlier lives, and what does it know itself?',
     run(cluster) {
-      const { n3, n5 } = cluster.ids;
-      const group = groupOf(cluster);
-      cluster.run(1000);
-      for (let round = 1; round <= 2; round++) {
-        group.leave(n3);
-        group.expectAgreement();
-        group.expectJoined(n3);
-      }
-      // n3 restarts before anyone notices the crash, and leaves soon afterwards.
-      cluster.crash(n3);
-      cluster.restart(n3);
-      cluster.run(WARM_UP_MS);
-      group.leave(n3);
-      group.expectAgreement();
-      // n5 is back while the news that it left is still spreading. Its next end is a crash.
-      group.leave(n5);
-      cluster.restart(n5);
-      group.expectStableAgreement();
-      group.expectCrashDetected(n5);
+      if (cluster.nodes.length > 3) runReturns(cluster);
+      else runLeavesAmidOldNews(cluster);
     },
   },
   {
@@ -201,6 +185,11 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       cluster.markChart('one member leaves, and one crashes');
       group.leave(cluster.ids.n3);
       group.expectCrashDetected(cluster.ids.j5);
+      // So much news must not crowd out that of the next crash.
+      cluster.markChart('half of the members leave, and one crashes');
+      group.leaveInTurn(group.truth.running.filter(isNewcomer).slice(0, 31));
+      group.expectAgreement();
+      group.expectCrashDetected(...cluster.nodes.slice(-1));
     },
   },
   {
@@ -238,3 +227,46 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
   },
   ...limits,
 ];
+
+function runReturns(cluster: MembershipCluster): void {
+  const { n3, n5 } = cluster.ids;
+  const group = groupOf(cluster);
+  cluster.run(1000);
+  for (let round = 1; round <= 2; round++) {
+    group.leave(n3);
+    group.expectAgreement();
+    group.expectJoined(n3);
+  }
+  // n3 restarts before anyone notices the crash, and leaves soon afterwards.
+  cluster.crash(n3);
+  cluster.restart(n3);
+  cluster.run(WARM_UP_MS);
+  group.leave(n3);
+  group.expectAgreement();
+  // n5 is back while the news that it left is still spreading. Its next end is a crash.
+  group.leave(n5);
+  cluster.restart(n5);
+  group.expectStableAgreement();
+  group.expectCrashDetected(n5);
+}
+
+/** n1 leaves just as n2, which was paused, spreads news of its previous life. */
+function runLeavesAmidOldNews(cluster: MembershipCluster): void {
+  const { n1, n2, n3 } = cluster.ids;
+  const group = groupOf(cluster);
+  cluster.run(1000);
+  group.expectCrashDetected(n1);
+  for (let round = 1; round <= 4; round++) {
+    cluster.restart(n1);
+    group.expectAgreement();
+    group.pause(n2);
+    cluster.cut([n1, n3], n2);
+    group.expectCrashDetected(n1);
+    group.expectJoined(n1);
+    cluster.heal();
+    group.resume(n2);
+    cluster.run(10);
+    group.leave(n1);
+    group.expectStableAgreement();
+  }
+}

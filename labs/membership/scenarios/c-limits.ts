@@ -5,11 +5,14 @@ import { without } from '../../kit/nodes.ts';
 import { isNewcomer } from '../checks/ground-truth.ts';
 import { groupOf } from '../checks/group.ts';
 import { CRASHED_AT_LEAVE_MAX, LOSS_CHANCE } from '../checks/limits.ts';
-import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { SWARM } from '../checks/seeds.ts';
 import { changingGroupSwarm } from '../checks/swarms.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
-import { AGREE_MS } from '../contract.ts';
+import { AGREE_MS, PATIENCE_MS } from '../contract.ts';
 
+const LEAVING_GROUP = CRASHED_AT_LEAVE_MAX + 2;
+const RESTARTED_GROUP = { n: 4, j: 3 };
+const PARTITIONED_GROUP = { n: 2, j: 2 };
 const SMALL_GROUP = { n: 5, j: 3 };
 /** In a group of this size, a newcomer cannot wait until each member has pinged it. */
 const LARGE_GROUP = { n: 2, j: 26 };
@@ -19,20 +22,38 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     id: 'C9',
     title: 'a member that leaves amid crashes or loss is not declared dead',
     points: 2,
-    nodes: CRASHED_AT_LEAVE_MAX + 2,
-    seeds: RANDOM,
+    nodes: LEAVING_GROUP,
+    sizes: [...Array.from({ length: 6 }, () => LEAVING_GROUP), 32],
+    seeds: { test: 7, grade: 35 },
     lookAt: 'which running members had confirmed the news when leave resolved?',
-    run: runLeavesUnderFaults,
+    run(cluster) {
+      const group = groupOf(cluster);
+      cluster.run(2000);
+      if (cluster.nodes.length === LEAVING_GROUP) runLeavesUnderFaults(cluster);
+      // Nobody is left to answer. In a large group, there is no time to try each member in turn.
+      crashAll(cluster, without(cluster.nodes, cluster.ids.n1));
+      group.leave(cluster.ids.n1);
+    },
   },
   {
     id: 'C10',
-    title: 'old news does not bring a member back for those who started after it was gone',
+    title: 'old news does not bring a member back for those who did not see it go',
     points: 2,
-    nodes: { n: 4, j: 3 },
-    seeds: SCRIPTED,
+    nodes: RESTARTED_GROUP,
+    sizes: [
+      RESTARTED_GROUP,
+      RESTARTED_GROUP,
+      RESTARTED_GROUP,
+      PARTITIONED_GROUP,
+      PARTITIONED_GROUP,
+    ],
+    seeds: { test: 5, grade: 15 },
     lookAt:
-      'what does a member that starts learn about those that are gone, and does it keep that?',
-    run: runOldNews,
+      'what does a member that starts, or was cut off, learn about those that are gone, and does it keep that?',
+    run(cluster) {
+      if (cluster.nodes.filter(isNewcomer).length === RESTARTED_GROUP.j) runOldNews(cluster);
+      else runOldNewsOfMissedIncarnation(cluster);
+    },
   },
   {
     id: 'C11',
@@ -63,7 +84,6 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
     group.expectAgreement();
     group.expectJoined(...nodes);
   };
-  cluster.run(2000);
   // All but one of the others have crashed.
   for (let round = 1; round <= 4; round++) {
     const [leaver = '', ...others] = draw.shuffle(nodes);
@@ -71,15 +91,19 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
     group.leave(leaver);
     expectLeftAndBack();
   }
-  // The first member that has heard of it crashes.
+  // The first member that has heard of it crashes, and others may have crashed before.
   const leaver = draw.pick(nodes);
   let informed: NodeId | undefined;
   cluster.onEmit((node, name, value) => {
     if (name === 'view' && value.of === leaver && value.state === 'left') informed ??= node;
   });
-  group.leave(leaver);
-  if (informed !== undefined) cluster.crash(informed);
-  expectLeftAndBack();
+  for (const crashedCount of [0, CRASHED_AT_LEAVE_MAX - 1, CRASHED_AT_LEAVE_MAX - 1]) {
+    informed = undefined;
+    crashAll(cluster, draw.shuffle(without(nodes, leaver)).slice(0, crashedCount));
+    group.leave(leaver);
+    if (informed !== undefined) cluster.crash(informed);
+    expectLeftAndBack();
+  }
   // Messages are lost.
   cluster.network({ dropChance: LOSS_CHANCE });
   for (const node of draw.shuffle(nodes).slice(0, 2)) {
@@ -88,9 +112,6 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
   }
   cluster.network({ dropChance: 0 });
   expectLeftAndBack();
-  // Nobody is left to answer.
-  crashAll(cluster, without(nodes, leaver));
-  group.leave(leaver);
 }
 
 /** n4 sleeps while j1 crashes, j2 leaves and the others start anew. Then it spreads its news. */
@@ -124,6 +145,41 @@ function runOldNews(cluster: MembershipCluster): void {
   group.expectStableAgreement();
 }
 
+/** j1 returns and goes again while n1 is cut off. Much later, j2 tells n1 that j1 has returned. */
+function runOldNewsOfMissedIncarnation(cluster: MembershipCluster): void {
+  const { n1, n2, j1, j2 } = cluster.ids;
+  const group = groupOf(cluster);
+  const expectGone = () => {
+    if (cluster.seed % 2 === 0) cluster.crash(j1);
+    else group.leave(j1);
+    group.expectStableAgreement();
+  };
+  group.holdBackNewcomers();
+  cluster.run(1000);
+  group.expectJoined(j1);
+  expectGone();
+  group.partition([n1], [n2, j1, j2]);
+  group.expectAgreement();
+  group.expectJoined(j1);
+  cluster.restart(j2);
+  cluster.runUntil(() => group.views.stateOf(j2, j1) === 'alive', AGREE_MS);
+  group.pause(j2);
+  cluster.cut([n1, n2, j1], j2);
+  group.expectStableAgreement();
+  expectGone();
+  // The gossip about j1 dies down.
+  cluster.run(AGREE_MS);
+  group.heal();
+  cluster.cut([n1, n2], j2);
+  group.expectStableAgreement();
+  cluster.run(AGREE_MS);
+  // n2 has seen j1 go, and would correct j2.
+  group.expectCrashDetected(n2);
+  cluster.heal();
+  group.resume(j2);
+  group.expectStableAgreement();
+}
+
 function runJoinsUnderFaults(cluster: MembershipCluster): void {
   const { j1, j2, j3 } = cluster.ids;
   const group = groupOf(cluster);
@@ -146,6 +202,13 @@ function runJoinsUnderFaults(cluster: MembershipCluster): void {
   // A newcomer restarts before anybody misses it, so that there is no news about anybody.
   cluster.run(AGREE_MS);
   cluster.crash(j1);
+  group.expectJoined(j1);
+  // It restarts again. At first it hears the others, but its own messages are lost.
+  cluster.crash(j1);
+  cluster.cut(j1, without(cluster.nodes, j1));
+  cluster.restart(j1);
+  cluster.run(PATIENCE_MS);
+  cluster.heal();
   group.expectJoined(j1);
   // The newcomers go on without any of their peers.
   group.expectCrashDetected(...peers);
@@ -171,4 +234,8 @@ function runJoinThroughRestartedPeer(cluster: MembershipCluster): void {
   cluster.run(2000);
   group.heal();
   group.expectCrashDetected(n1);
+  // Two members remain, and must keep in touch among so many that are gone.
+  group.leaveInTurn(without(cluster.nodes.filter(isNewcomer), j1));
+  group.expectAgreement();
+  group.expectAgreementAfter(60_000);
 }

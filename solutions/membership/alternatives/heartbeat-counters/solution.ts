@@ -65,6 +65,8 @@ const FANOUT = 2;
 const CALL_DEAD_EVERY = 3;
 /** A member whose counter stalls for this long is dead. */
 const STALL_MS = 5000;
+/** Three rounds of three calls time out within LEAVE_MS. */
+const LEAVE_CALLS_MAX = 9;
 
 interface Count {
   readonly beats: number;
@@ -119,7 +121,7 @@ export class CountingMember implements MemberLike {
 
   async leave(): Promise<void> {
     this.#own = { beats: this.#own.beats + 1, hasLeft: true };
-    const all = this.#pickRandom(Number.POSITIVE_INFINITY, 'alive');
+    const all = this.#pickRandom(LEAVE_CALLS_MAX, 'alive');
     while (all.length > 0) {
       const acks = await Promise.all(all.splice(0, 3).map((member) => this.#gossipTo(member)));
       if (acks.filter(Boolean).length > 1) return;
