@@ -447,4 +447,10 @@ export default defineMutants([
       edit('< majority)', '< majority && ++this.#misses % 80 === 0)'),
     ],
   },
+  {
+    name: 'asks-only-the-others',
+    bug: 'After a short timeout a member counts its own vote, though it has just heard the leader and would refuse any other.',
+    killedBy: 'F9',
+    edit: [edit('= [1000, 2000];', '= [300, 600];'), edit(' && !this.#hearsLeader()) {', ') {')],
+  },
 ]);

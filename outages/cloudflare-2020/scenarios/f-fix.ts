@@ -7,6 +7,7 @@ import { type Cluster, nodesOfKind } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { without } from '../../../labs/kit/nodes.ts';
+import { LONGEST_FAULT_S } from '../checks/envelope.ts';
 import { loseMessages } from '../checks/episodes.ts';
 import {
   AFTER_HEAL_MS,
@@ -136,12 +137,13 @@ export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
       [member, leader],
       [member, far],
     ]),
-    2 * CUT_MS,
+    1000 * LONGEST_FAULT_S,
   );
   cluster.run(CUT_MS / 2);
   cluster.markChart(`one in ten messages from n${leader} to n${neighbour} is lost`);
   cluster.network({ dropChance: 0.1 }, { from: `n${leader}`, to: `n${neighbour}` });
-  cluster.run(CUT_MS);
+  // It takes minutes until several heartbeats in a row are lost.
+  cluster.run(1000 * LONGEST_FAULT_S - CUT_MS);
   expectNoElection(cluster, store, fromMs);
 }
 
