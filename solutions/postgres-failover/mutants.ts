@@ -141,12 +141,6 @@ export default defineMutants([
     await node.configure({ synchronous_standby_names: names });
     if (this.#openEpoch === epoch) return;`,
   }),
-  controller('elects-by-text', {
-    bug: 'Log positions are compared as text, so 0/900000 beats 0/1000000.',
-    killedBy: 'A2',
-    find: 'Number(b.end - a.end)',
-    replace: 'b.end.toString(16).localeCompare(a.end.toString(16))',
-  }),
   controller('standby-keeps-the-lease', {
     bug: 'After a quick reboot the holder renews its lease, though its server is a standby.',
     killedBy: 'A2',

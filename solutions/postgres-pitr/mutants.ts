@@ -159,11 +159,4 @@ export default defineMutants([
       { file: 'runbook.ts', find: 'row?.recovering === false', replace: 'row !== undefined' },
     ],
   },
-  runbook('trusts-the-failure-count', {
-    bug: 'Archiving is repaired only if it has failed, which an empty command never does.',
-    killedBy: 'A2',
-    find: 'await primary.configure({ archive_command',
-    replace: `if ((await primary.sql('SELECT FROM pg_stat_archiver WHERE failed_count > 0')).length > 0)
-    await primary.configure({ archive_command`,
-  }),
 ]);

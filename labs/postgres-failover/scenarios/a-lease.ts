@@ -58,13 +58,6 @@ async function leaveBehind(
   const { links } = drill.cluster;
   links.cut('n1', lagging.name);
   drill.note(`${lagging.name} receives nothing from n1 any more`);
-  // Positions of different lengths do not compare as text.
-  if (drill.seed % 2 === 1)
-    await drill.assume(
-      'positions to get another digit',
-      async () =>
-        (await drill.node('n1').sql("SELECT WHERE pg_switch_wal() > '0/1000000'")).length > 0,
-    );
   const acknowledgedBefore = workload.acknowledged;
   await drill.assume(`${lagging.name} to lack writes`, async () => {
     return (

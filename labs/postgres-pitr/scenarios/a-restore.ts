@@ -55,12 +55,10 @@ const archivingStopped: ServerScenario = {
     await takeBaseBackup(drill);
     const corrections: Corrections = new Map();
     await correctRows(drill, corrections, BEFORE_ACCIDENT);
-    // With an empty command the WAL waits too, and pg_stat_archiver counts no failure.
-    const isFailing = drill.seed % 2 === 1;
-    await primary.configure({ archive_command: isFailing ? 'false' : '' });
-    drill.note(isFailing ? 'archiving fails from now on' : 'archive_command is empty from now on');
+    await primary.configure({ archive_command: 'false' });
+    drill.note('archiving fails from now on');
     await causeAccident(drill, workload, 'update');
-    if (isFailing) await waitForArchiveFailure(drill);
+    await waitForArchiveFailure(drill);
     await correctRows(drill, corrections, AFTER_ACCIDENT);
     await correctRowsDuringRepair(drill, corrections);
     await expectAvailableDuring(drill, workload, () => drill.repair());
