@@ -2,8 +2,9 @@
 import { availableParallelism } from 'node:os';
 import { BYTES_PER_MB } from '../os/limits.ts';
 import { BULK_WORKER_FILE } from '../os/paths.ts';
-import { OUT_OF_MEMORY, WorkerProcess } from '../os/worker-process.ts';
+import { OUT_OF_MEMORY, STUCK, WorkerProcess } from '../os/worker-process.ts';
 import { SIMULATION_FLAGS } from '../realm/flags.ts';
+import * as runaways from '../runners/simulation/runaways.ts';
 
 /**
  * This is well above the limit of a grading, as a worker here also keeps traces and source maps. So
@@ -15,7 +16,20 @@ export type JobOutcome<Result> =
   | { readonly type: 'result'; readonly result: Result }
   /** The process has ended, and the next job gets a new one. */
   | { readonly type: 'lost'; readonly why: string }
-  | { readonly type: 'out of memory'; readonly why: string };
+  /** The same, at a limit of memory or CPU time that also fails a submission. */
+  | { readonly type: 'runaway'; readonly ruleId: string; readonly why: string };
+
+function outcomeOfLoss(cause: string): JobOutcome<never> {
+  if (cause === OUT_OF_MEMORY) {
+    const why = `it needed more than ${BULK_MEMORY_MB_MAX} MB`;
+    return { type: 'runaway', ruleId: runaways.OUT_OF_MEMORY.ruleId, why };
+  }
+  if (cause === STUCK) {
+    const why = 'a run did not return, not even when it was cut off';
+    return { type: 'runaway', ruleId: runaways.ENDLESS_LOOP.ruleId, why };
+  }
+  return { type: 'lost', why: `the process that ran it ended with ${cause}` };
+}
 
 /** Runs a job of `bulk-worker.ts`. @throws {Error} when the job throws */
 export type RunJob<Job, Result> = (job: Job) => Promise<JobOutcome<Result>>;
@@ -40,10 +54,7 @@ export async function runInPool<Item, Job extends object, Result>(
     const run: RunJob<Job, Result> = async (job) => {
       const outcome = await worker.run(job);
       if (outcome.type === 'error') throw new Error(outcome.stack);
-      if (outcome.type === 'result') return outcome;
-      if (outcome.cause === OUT_OF_MEMORY)
-        return { type: 'out of memory', why: `it needed more than ${BULK_MEMORY_MB_MAX} MB` };
-      return { type: 'lost', why: `the process that ran it ended with ${outcome.cause}` };
+      return outcome.type === 'result' ? outcome : outcomeOfLoss(outcome.cause);
     };
     try {
       for (const item of queue) await work(item, run);

@@ -72,3 +72,15 @@ test('a program that fills the memory fails, and costs no other task', {
   expect(failures.get(task)).toEqual([]);
   expect(failures.get(greedy)).toMatchObject([{ verdict: 'failed', ruleId: 'out-of-memory' }]);
 });
+
+test('a loop of rejected promises, which outlasts the timeout of V8, fails', {
+  tags: ['long'],
+}, async () => {
+  const replace = `const fail = async () => { throw new Error('no'); };
+    export default class { start() { for (;;) void fail(); } }`;
+  const failures: unknown[] = [];
+  await runTasks([{ ...task, edit: [{ file: 'server.ts', find: '', replace }] }], (_, [cell]) =>
+    failures.push(cell?.failures[0]),
+  );
+  expect(failures).toMatchObject([{ verdict: 'failed', ruleId: 'endless-loop' }]);
+});

@@ -8,8 +8,8 @@ import { asSimulated, findScenario } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { solutionFolder } from '../os/paths.ts';
+import type { Announce } from '../os/worker-process.ts';
 import { openSession } from '../runners/simulation/open.ts';
-import { OUT_OF_MEMORY } from '../runners/simulation/runaways.ts';
 import { type RunJob, runInPool } from './bulk-pool.ts';
 
 export interface BadSeed {
@@ -41,10 +41,10 @@ export interface BulkTask {
 }
 
 /** Runs a task in this process. @throws {Error} when the edited solution does not build */
-export async function runTask(task: BulkTask): Promise<ScenarioOutcome[]> {
+export async function runTask(task: BulkTask, onRun?: Announce): Promise<ScenarioOutcome[]> {
   const { lab: slug, edit, scenarios, stopAtFailure } = task;
   const lab = asSimulated(await loadLab(slug));
-  const session = await openSession(lab, solutionFolder(slug), { edits: edit });
+  const session = await openSession(lab, solutionFolder(slug), { edits: edit, onRun });
   const outcomes: ScenarioOutcome[] = [];
   for (const { id, seeds, firstSeed = 1 } of scenarios) {
     const scenario = findScenario(lab, id);
@@ -74,9 +74,9 @@ async function outcomesOf(
 ): Promise<ScenarioOutcome[]> {
   const outcome = await run(task);
   if (outcome.type === 'result') return outcome.result;
-  const isOutOfMemory = outcome.type === 'out of memory';
-  if (isOutOfMemory && !(isInNewWorker && task.scenarios.length === 1)) {
-    // Earlier tasks may have filled the worker, and only some scenarios may need so much.
+  const isRunaway = outcome.type === 'runaway';
+  if (isRunaway && !(isInNewWorker && task.scenarios.length === 1)) {
+    // Earlier tasks may have filled the worker, and only some scenarios may exceed the limit.
     const outcomes: ScenarioOutcome[] = [];
     for (const [i, scenario] of task.scenarios.entries()) {
       const alone = { ...task, scenarios: [scenario] };
@@ -84,8 +84,8 @@ async function outcomesOf(
     }
     return outcomes;
   }
-  const failure = isOutOfMemory
-    ? ({ verdict: 'failed', ruleId: OUT_OF_MEMORY.ruleId } as const)
+  const failure = isRunaway
+    ? ({ verdict: 'failed', ruleId: outcome.ruleId } as const)
     : ({ verdict: 'undecided', ruleId: 'process-ended' } as const);
   return task.scenarios.map(({ id, seeds, firstSeed: seed = 1 }) => ({
     scenario: id,

@@ -5,11 +5,14 @@
  * The parent uses {@link WorkerProcess}; the child's entry point calls {@link serveProcessJobs}.
  */
 import { type ChildProcess, type ForkOptions, fork, type Serializable } from 'node:child_process';
+import { CpuBudget, cpuMsOf, STUCK_CPU_MS } from './cpu-budget.ts';
 import { memoryGaugeOf } from './process-memory.ts';
 
 /** The `cause` of a child that was killed at `rssBytesMax`. */
 export const OUT_OF_MEMORY = 'too much memory';
-const MEMORY_POLL_INTERVAL_MS = 50;
+/** The `cause` of a child that was killed for exceeding the time limit that it had announced. */
+export const STUCK = 'too much CPU time';
+const POLL_INTERVAL_MS = 50;
 
 export interface ProcessOptions
   extends Pick<ForkOptions, 'execArgv' | 'env' | 'stdio' | 'detached'> {
@@ -41,6 +44,14 @@ interface ProcessLost {
 type ChildMessage<Result> =
   | { readonly type: 'ready' }
   | Exclude<ProcessOutcome<Result>, ProcessLost>;
+
+interface Announcement {
+  readonly type: 'announcement';
+  readonly allowedMs: number;
+}
+
+/** Tells the parent that the job will end, or announce again, within this much CPU time. */
+export type Announce = (allowedMs: number) => void;
 
 export class WorkerProcess<Job extends Serializable, Result> {
   readonly #options: ProcessOptions;
@@ -101,9 +112,14 @@ export class WorkerProcess<Job extends Serializable, Result> {
     return new Promise((resolve) => {
       const settle = (message: ChildMessage<Result> | ProcessLost) => {
         clearInterval(timer);
-        clearInterval(memoryTimer);
-        child.off('message', settle).off('exit', onExit).off('error', onError);
+        clearInterval(pollTimer);
+        child.off('message', onMessage).off('exit', onExit).off('error', onError);
         resolve(message);
+      };
+      let budget: CpuBudget | undefined;
+      const onMessage = (message: ChildMessage<Result> | Announcement) => {
+        if (message.type !== 'announcement') return settle(message);
+        budget = new CpuBudget(message.allowedMs + STUCK_CPU_MS);
       };
       const abandonChild = (cause: string) => {
         this.kill();
@@ -118,27 +134,25 @@ export class WorkerProcess<Job extends Serializable, Result> {
         1000,
       );
       const residentBytes = memoryGaugeOf(child.pid);
-      const memoryTimer =
-        rssBytesMax &&
-        setInterval(
-          () => residentBytes() > rssBytesMax && abandonChild(OUT_OF_MEMORY),
-          MEMORY_POLL_INTERVAL_MS,
-        );
-      child.on('message', settle).on('exit', onExit).on('error', onError);
+      const pollTimer = setInterval(() => {
+        if (rssBytesMax && residentBytes() > rssBytesMax) abandonChild(OUT_OF_MEMORY);
+        else if (budget?.isUsedUp(cpuMsOf(child.pid))) abandonChild(STUCK);
+      }, POLL_INTERVAL_MS);
+      child.on('message', onMessage).on('exit', onExit).on('error', onError);
     });
   }
 }
 
 /** Answers the jobs of a {@link WorkerProcess}. `cleanUp` runs when the parent has gone. */
 export function serveProcessJobs<Job, Result>(
-  handle: (job: Job) => Promise<Result>,
+  handle: (job: Job, announce: Announce) => Promise<Result>,
   cleanUp?: () => Promise<void>,
 ): void {
   // A send fails only if the parent has gone, which the `disconnect` event reports.
-  const send = (message: ChildMessage<Result>) =>
+  const send = (message: ChildMessage<Result> | Announcement) =>
     process.send?.(message, undefined, undefined, () => {});
   process.on('message', (job: Job) => {
-    handle(job).then(
+    handle(job, (allowedMs) => send({ type: 'announcement', allowedMs })).then(
       (result) => send({ type: 'result', result }),
       (error) => send({ type: 'error', stack: String(error?.stack ?? error) }),
     );

@@ -5,6 +5,7 @@ import { loadLab } from '../../lab/load.ts';
 import type { Mutant } from '../../lab/mutant.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import { solutionFolder } from '../../os/paths.ts';
+import type { Announce } from '../../os/worker-process.ts';
 import { openSession } from '../../runners/simulation/open.ts';
 import type { SimulationSession } from '../../runners/simulation/session.ts';
 import { SubmissionProblems } from '../../submission/load.ts';
@@ -128,9 +129,9 @@ class CoverageRecorder {
   }
 }
 
-export async function runMutant(job: MutantJob): Promise<MutantOutcome> {
+export async function runMutant(job: MutantJob, onRun: Announce): Promise<MutantOutcome> {
   const lab = asSimulated(await loadLab(job.lab));
-  const session = await tryToOpen(lab, { edits: job.edit, runTimeoutMs: job.runTimeoutMs });
+  const session = await tryToOpen(lab, { edits: job.edit, runTimeoutMs: job.runTimeoutMs, onRun });
   if (session === undefined) return { verdict: 'invalid' };
   let why: string | undefined;
   try {

@@ -94,7 +94,7 @@ export async function mutate(options: MutateOptions): Promise<void> {
   cache.save();
 }
 
-/** Too much memory kills a mutant, as it fails a submission. */
+/** Too much memory or CPU time kills a mutant, as it fails a submission. */
 async function outcomeOf(
   job: MutantJob,
   run: RunJob<MutantJob, MutantOutcome>,
@@ -106,7 +106,7 @@ async function outcomeOf(
   let undecided: MutantOutcome | undefined;
   for (const one of job.runs) {
     const alone = await run({ ...job, runs: [one] });
-    if (alone.type === 'out of memory') return { verdict: 'killed', by: one };
+    if (alone.type === 'runaway') return { verdict: 'killed', by: one };
     if (alone.type !== 'result') undecided ??= { verdict: 'undecided', why: alone.why };
     else if (alone.result.verdict === 'killed') return alone.result;
     else if (alone.result.verdict === 'undecided') undecided ??= alone.result;

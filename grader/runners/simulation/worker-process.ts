@@ -3,8 +3,8 @@
  * tells why it has ended.
  */
 import { type ChildProcess, fork } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { CpuBudget, cpuMsOf, STUCK_CPU_MS } from '../../os/cpu-budget.ts';
 import { hasOwnProcessGroup, type Isolation, nodeOptions } from '../../os/isolation.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { WORKER_FILE } from '../../os/paths.ts';
@@ -20,11 +20,6 @@ export const RSS_BYTES_MAX = 700 * 1024 * 1024;
 const HEAP_MB_MAX = 400;
 /** A submission that gets hold of a host error must not be able to compile code through it. */
 const DISALLOW_EVAL = '--disallow-code-generation-from-strings';
-/**
- * A worker interrupts endless loops itself, but some built-in functions cannot be interrupted. A
- * worker that exceeds its announced limit by this much CPU time is stuck in one.
- */
-const STUCK_CPU_MS = 2000;
 /** The CPU limit for loading the lab and the submission, which takes a fraction of a second. */
 const OPEN_CPU_MS = 20_000;
 /** The real-time limit per seed, for hangs that no other check detects. */
@@ -59,8 +54,8 @@ class WorkerProcess implements WorkerHandle {
   readonly #child: ChildProcess;
   readonly #isolation: Isolation;
   readonly #residentBytes: () => number;
-  #seed = new Allowance(SEED_TIMEOUT_MS);
-  #run: Allowance | undefined = new Allowance(OPEN_CPU_MS);
+  #seed = new CpuBudget(SEED_TIMEOUT_MS);
+  #run: CpuBudget | undefined = new CpuBudget(OPEN_CPU_MS);
   #killReason: Death | undefined;
   #stderr = '';
 
@@ -80,8 +75,8 @@ class WorkerProcess implements WorkerHandle {
         this.kill();
         return;
       }
-      if (answer.type === 'begin') this.#seed = new Allowance(SEED_TIMEOUT_MS);
-      if (answer.type === 'attempt') this.#run = new Allowance(answer.allowedMs + STUCK_CPU_MS);
+      if (answer.type === 'begin') this.#seed = new CpuBudget(SEED_TIMEOUT_MS);
+      if (answer.type === 'attempt') this.#run = new CpuBudget(answer.allowedMs + STUCK_CPU_MS);
       onAnswer(answer);
     });
     this.#child.on('close', (code, signal) => onDeath(this.#deathBy(signal ?? `code ${code}`)));
@@ -93,7 +88,7 @@ class WorkerProcess implements WorkerHandle {
   }
 
   send(job: WorkerJob): void {
-    this.#seed = new Allowance(SEED_TIMEOUT_MS);
+    this.#seed = new CpuBudget(SEED_TIMEOUT_MS);
     this.#run = undefined;
     this.#child.send(job);
   }
@@ -131,31 +126,6 @@ class WorkerProcess implements WorkerHandle {
   }
 }
 
-/** A process that has not used its allowance in this many times as much real time never will. */
-const OVERDUE_FACTOR = 2;
-
-/** An amount of CPU time. Where that cannot be read, real time stands in for it. */
-class Allowance {
-  readonly #allowedMs: number;
-  readonly #startedAtMs = performance.now();
-  /** The CPU time at the first poll. Most runs end before it. */
-  #cpuBeforeMs: number | undefined;
-
-  constructor(allowedMs: number) {
-    this.#allowedMs = allowedMs;
-  }
-
-  isUsedUp(cpuMs: number | undefined): boolean {
-    this.#cpuBeforeMs ??= cpuMs;
-    if (performance.now() - this.#startedAtMs < this.#allowedMs) return false;
-    return cpuMs === undefined || cpuMs - (this.#cpuBeforeMs ?? cpuMs) > this.#allowedMs;
-  }
-
-  isLongOverdue(): boolean {
-    return performance.now() - this.#startedAtMs > OVERDUE_FACTOR * this.#allowedMs;
-  }
-}
-
 const outOfMemory = (megabytes: number): Death => ({
   limit: { ...OUT_OF_MEMORY, evidence: `the run needed more than ${megabytes} MB and was ended` },
 });
@@ -186,19 +156,4 @@ function forkWorker({ definition }: OpenJob, isolation: Isolation): ChildProcess
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     serialization: 'json',
   });
-}
-
-/**
- * CPU time that a process has used, on Linux, in its 10 ms ticks; undefined where it cannot be
- * read.
- */
-function cpuMsOf(pid: number | undefined): number | undefined {
-  try {
-    // The name of the program is in brackets, and may contain any character.
-    const [, rest = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(/\) (?!.*\) )/s);
-    const [user, system] = rest.split(' ').slice(11, 13);
-    return (Number(user) + Number(system)) * 10;
-  } catch {
-    return undefined;
-  }
 }

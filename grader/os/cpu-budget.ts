@@ -1,0 +1,49 @@
+/** A limit on the CPU time of another process, which a busy machine does not use up. */
+import { readFileSync } from 'node:fs';
+
+/**
+ * A worker interrupts endless loops itself, but some built-in functions cannot be interrupted. A
+ * worker that exceeds its announced limit by this much CPU time is stuck in one.
+ */
+export const STUCK_CPU_MS = 2000;
+
+/** A process that has not used its budget in this many times as much real time never will. */
+const OVERDUE_FACTOR = 2;
+
+/** An amount of CPU time. Where that cannot be read, real time counts instead. */
+export class CpuBudget {
+  readonly #allowedMs: number;
+  readonly #startedAtMs = performance.now();
+  /** The CPU time at the first poll. Most runs end before it. */
+  #cpuBeforeMs: number | undefined;
+
+  constructor(allowedMs: number) {
+    this.#allowedMs = allowedMs;
+  }
+
+  /** Call this at intervals, with the result of {@link cpuMsOf}. */
+  isUsedUp(cpuMs: number | undefined): boolean {
+    this.#cpuBeforeMs ??= cpuMs;
+    if (performance.now() - this.#startedAtMs < this.#allowedMs) return false;
+    return cpuMs === undefined || cpuMs - (this.#cpuBeforeMs ?? cpuMs) > this.#allowedMs;
+  }
+
+  isLongOverdue(): boolean {
+    return performance.now() - this.#startedAtMs > OVERDUE_FACTOR * this.#allowedMs;
+  }
+}
+
+/**
+ * CPU time that a process has used, on Linux, in its 10 ms ticks; undefined where it cannot be
+ * read.
+ */
+export function cpuMsOf(pid: number | undefined): number | undefined {
+  try {
+    // The name of the program is in brackets, and may contain any character.
+    const [, rest = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(/\) (?!.*\) )/s);
+    const [user, system] = rest.split(' ').slice(11, 13);
+    return (Number(user) + Number(system)) * 10;
+  } catch {
+    return undefined;
+  }
+}
