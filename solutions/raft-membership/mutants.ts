@@ -1,6 +1,6 @@
 /** Known bugs of membership changes, each planted in the reference solution. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { WITHOUT_PRE_VOTE } from './variants.ts';
+import { INDEPENDENT, WITHOUT_PRE_VOTE } from './variants.ts';
 
 const raft = mutantsIn('raft.ts');
 const leader = mutantsIn('leader.ts');
@@ -13,6 +13,7 @@ const ONE_AT_A_TIME = 'if (index > commitIndex || isJoint(configuration) || this
 const CAUGHT_UP = 'return matchIndex > 0 && matchIndex >= this.#server.commitIndex() - LAG_MAX;';
 const STEP_DOWN =
   'else if (!isVoter(configuration, this.#server.node.id)) this.#server.stepDown(this.#term);';
+const INSTALL = 'if (this.#follow(args.term) && index > this.#commitIndex) {';
 const MEMBERS = 'membersOf(this.#configuration).filter';
 
 export default defineMutants([
@@ -349,6 +350,39 @@ export default defineMutants([
     find: '      this.#storage.save();\n      this.#restore(',
     replace: '      this.#restore(',
   }),
+  {
+    name: 'snapshot-promotes-wrong-learner',
+    bug: 'A snapshot in which any known learner is a voter lets its receiver campaign.',
+    killedBy: 'D2',
+    edit: [
+      {
+        find: INSTALL,
+        replace: `${INSTALL}\n      this.isPromoted = this.#log.latest.configuration.learners.some((id) => isVoter(configuration, id));`,
+      },
+      { find: MAY_CAMPAIGN, replace: `if (this.isPromoted) return true;\n    ${MAY_CAMPAIGN}` },
+      {
+        find: 'if (firstNew >= 0) {',
+        replace:
+          'if (firstNew >= 0) {\n      if (entries.some((entry) => entry.configuration)) this.isPromoted = false;',
+      },
+    ].map((edit) => ({ file: 'raft.ts', ...edit })),
+  },
+  {
+    name: 'outgoing-voter-ignores-snapshot',
+    bug: 'A server ignores a joint snapshot in which it is only an old voter.',
+    killedBy: 'D2',
+    // The reference reports the commit of a joint configuration only together with the next one.
+    edit: [
+      INDEPENDENT,
+      {
+        file: 'alternatives/independent/raft.ts',
+        find: 'if (this.#follow(args.term) && index > this.#lastApplied) {',
+        replace: `const { voters, learners, oldVoters } = configuration;
+    const isOutgoing = oldVoters.includes(this.#node.id) && ![...voters, ...learners].includes(this.#node.id);
+    if (this.#follow(args.term) && index > this.#lastApplied && !isOutgoing) {`,
+      },
+    ],
+  },
 
   // ── Part E: the transfer of leadership ────────────────────────────────────────────────────────
   leader('timeout-now-at-once', {
@@ -377,6 +411,12 @@ export default defineMutants([
     common: true,
     find: 'TRANSFER_MS = 600',
     replace: 'TRANSFER_MS = Infinity',
+  }),
+  leader('removed-server-replies', {
+    bug: 'A leader steps down for the term in a late reply of a server that it has removed.',
+    killedBy: 'E2',
+    find: 'this.#hasEnded || this.#followers.get(id) !== progress',
+    replace: 'this.#hasEnded',
   }),
   leader('transfer-to-a-learner', {
     bug: 'Any member is accepted as the target of a transfer.',

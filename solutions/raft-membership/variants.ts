@@ -4,6 +4,10 @@ import type { Variant } from 'faultlab';
 const editIn = (file: string) => (find: string, replace: string) => ({ file, find, replace });
 const [raft, leader, quorum] = [editIn('raft.ts'), editIn('leader.ts'), editIn('quorum.ts')];
 
+export const INDEPENDENT = raft(
+  '',
+  "export { default } from './alternatives/independent/raft.ts';",
+);
 export const WITHOUT_PRE_VOTE = raft("    await this.#collectVotes('preVote', term + 1);\n", '');
 
 /** The thesis's own remedy (§4.2.3). The election of a transfer says that it may depose the leader. */
@@ -31,7 +35,7 @@ export default [
   {
     name: 'independent',
     what: 'Written from the handout alone, on a Raft that pipelines its batches and keeps a journal.',
-    edit: [raft('', "export { default } from './alternatives/independent/raft.ts';")],
+    edit: [INDEPENDENT],
   },
   {
     name: 'sticky-voters',

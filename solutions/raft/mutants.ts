@@ -881,6 +881,21 @@ export default defineMutants([
     replace:
       'if (prevLogIndex < snapshot.index) return { term, success: false, conflictIndex: prevLogIndex };\n    const conflictTerm = this.#log.termAt(prevLogIndex);',
   }),
+  plant('prev-zero-lands-after-snapshot', {
+    bug: 'A prevLogIndex of 0 is taken for the start of what is left of the log after a snapshot.',
+    killedBy: 'D11',
+    find: 'const firstNew = entries.findIndex(',
+    replace:
+      'if (prevLogIndex === 0) prevLogIndex = snapshot.index;\n    const firstNew = entries.findIndex(',
+  }),
+  plant('install-drops-matching-suffix', {
+    bug: 'InstallSnapshot empties the log, and the leader repeats nothing until its call has timed out.',
+    killedBy: 'D8',
+    find: 'if (index > this.#commitIndex) {\n        this.#log.compact',
+    replace:
+      'if (index > this.#commitIndex) {\n        this.#log.replaceFrom(this.#log.snapshot.index + 1, []);\n        this.#log.compact',
+    also: [['follower.sentMs < RESEND_MS', 'follower.sentMs < CALL_MS']],
+  }),
   // ── Reads ───────────────────────────────────────────────────────────────────────────────────
   plant('read-without-asking', {
     id: 'K01',

@@ -19,6 +19,23 @@ const PROGRESS = `${PROGRESS_MS / 1000} s`;
 export const clauses: readonly SimulatedClause<RaftContract>[] = [
   { id: 'well-formed', text: 'States, messages and outputs have the fields of `contract.ts`.' },
   {
+    id: 'plain-raft',
+    text: 'As in the Raft lab, terms only grow, and a request of an older term is refused. A server votes once in a term, and not for a log that is behind its own. It deletes entries exactly from a conflict on. A vote or an entry is durable before a reply confirms it.',
+    rules: [
+      'stale-term',
+      'term-monotonic',
+      'one-vote-per-term',
+      'vote-forgotten',
+      'vote-for-older-log',
+      'wrong-last-entry',
+      'conflict-kept',
+      'replaced-entries-kept',
+      'confirmed-entry-gone',
+      'durable-before-reply',
+      'durability',
+    ],
+  },
+  {
     id: 'latest-configuration',
     text: 'A server acts on the last configuration in its log, committed or not. That also holds when entries are replaced, after a snapshot and after a restart.',
   },

@@ -6,6 +6,7 @@ import { without } from '../../kit/nodes.ts';
 import { isJoint, isSameSet } from '../checks/configurations.ts';
 import { JOINT_CHANGES } from '../checks/envelope.ts';
 import { operatorOf } from '../checks/operator.ts';
+import { catchUpInRole, ROLE_CASES } from '../checks/roles.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
@@ -15,12 +16,12 @@ import {
   loseConfigurations,
   only,
   PARTITION_MS,
-  SCRIPTED,
   SWARM,
 } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
+const REPLACEMENTS = [...Array<'in a row'>(3).fill('in a row'), ...ROLE_CASES];
 const SPLITS = ['leader with the old', 'leader with the new', 'no leader'] as const;
 const CRASHES = [
   'all are joint',
@@ -43,32 +44,38 @@ function stallInJoint(cluster: RaftCluster, except?: NodeId): NodeId {
   return leader;
 }
 
+function replaceVotersInARow(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const leader = addSparesAsLearners(cluster);
+  // One voter for another is two changes of a single server.
+  const [replaced, [first = '', ...rest]] = [anyFollower(cluster, leader), operator.spares];
+  operator.change({
+    voters: [...without(operator.founders, replaced), first],
+    learners: [...rest, replaced],
+  });
+  operator.change(only(operator.spares));
+  expectStableLeader(cluster);
+  crashAll(cluster, [...operator.founders, cluster.draw.pick(operator.spares)]);
+  operator.commit();
+  restartAll(cluster);
+  const last = operator.change(only(cluster.nodes));
+  // Each half of a joint configuration may be a single voter.
+  operator.change({ voters: [last], learners: without(cluster.nodes, last) });
+  operator.change(only(cluster.nodes));
+}
+
 export const jointConsensus: readonly Scenario<RaftContract>[] = [
   {
     id: 'C1',
     title: 'several voters are replaced in one change, and the old ones can be switched off',
     points: 5,
     nodes: 6,
-    seeds: SCRIPTED,
+    seeds: seedsFor(REPLACEMENTS),
     lookAt: 'which two entries make this change, and when is the second one appended?',
     run(cluster) {
-      const operator = operatorOf(cluster);
-      const leader = addSparesAsLearners(cluster);
-      // One voter for another is two changes of a single server.
-      const [replaced, [first = '', ...rest]] = [anyFollower(cluster, leader), operator.spares];
-      operator.change({
-        voters: [...without(operator.founders, replaced), first],
-        learners: [...rest, replaced],
-      });
-      operator.change(only(operator.spares));
-      expectStableLeader(cluster);
-      crashAll(cluster, [...operator.founders, cluster.draw.pick(operator.spares)]);
-      operator.commit();
-      restartAll(cluster);
-      const last = operator.change(only(cluster.nodes));
-      // Each half of a joint configuration may be a single voter.
-      operator.change({ voters: [last], learners: without(cluster.nodes, last) });
-      operator.change(only(cluster.nodes));
+      const replacement = caseOf(cluster, REPLACEMENTS);
+      if (replacement === 'in a row') replaceVotersInARow(cluster);
+      else catchUpInRole(cluster, replacement, { by: 'entries' });
     },
   },
   {

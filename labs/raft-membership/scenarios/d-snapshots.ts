@@ -7,15 +7,19 @@ import { SNAPSHOTS } from '../checks/envelope.ts';
 import { PROGRESS_MS, SNAPSHOT_MS } from '../checks/limits.ts';
 import { observedOf } from '../checks/observed.ts';
 import { operatorOf } from '../checks/operator.ts';
+import { catchUpInRole, ROLE_CASES } from '../checks/roles.ts';
 import { expectRestored } from '../checks/stability.ts';
-import { anyFollower, cutOff, only, SWARM } from '../checks/steps.ts';
+import { anyFollower, cutOff, only, PARTITION_MS, SWARM } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
+import { LAG_MAX } from '../contract.ts';
 
 const POSITIONS = ['after the change', 'before it', 'in joint consensus'] as const;
+type Position = (typeof POSITIONS)[number];
+const RECEIVERS = [...POSITIONS, ...POSITIONS, ...ROLE_CASES];
 
 /** The index for a snapshot, just after a change through joint consensus. */
-function snapshotIndex(cluster: RaftCluster): number {
+function snapshotIndex(cluster: RaftCluster, position: Position): number {
   const { entries } = observedOf(cluster);
   const joint = entries.committedAt(entries.committed.index - 1).index;
   const indices = {
@@ -23,7 +27,27 @@ function snapshotIndex(cluster: RaftCluster): number {
     'before it': joint - 1,
     'in joint consensus': joint,
   };
-  return indices[caseOf(cluster, POSITIONS)];
+  return indices[position];
+}
+
+function sendToOldAndNewMember(cluster: RaftCluster, position: Position): void {
+  const operator = operatorOf(cluster);
+  const [late = '', ...newVoters] = operator.spares;
+  const absent = anyFollower(cluster, operator.commit());
+  const others = cutOff(cluster, [absent]);
+  const voters = [...operator.founders, ...newVoters];
+  operator.change(only(voters), others);
+  const index = snapshotIndex(cluster, position);
+  for (const node of without(voters, absent)) operator.snapshot(node, index);
+  cluster.heal();
+  operator.change({ voters, learners: [late] });
+  // A leader may also keep the entries of a snapshot, and send these.
+  for (const node of [absent, late]) operator.snapshot(node, index);
+  cluster.run(SNAPSHOT_MS);
+  powerFailure(cluster, ...without(operator.founders, absent));
+  expectRestored(cluster, [absent, late], index);
+  operator.commit();
+  restartAll(cluster);
 }
 
 /** A deposed leader's log ends in a configuration, far beyond the snapshot that replaces that log. */
@@ -61,6 +85,26 @@ function crashAfterReceiving(cluster: RaftCluster): void {
   operator.commit();
 }
 
+/** A snapshot that is on its way, or whose call has failed, makes no learner ready to vote. */
+function loseSnapshotsToLearner(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const { voters, learners } = operator.committed;
+  cluster.filter((m) => {
+    if (m.kind !== 'request' || !learners.includes(m.to)) return undefined;
+    return m.method === 'appendEntries' && m.body.entries.length === 0 ? undefined : 'drop';
+  });
+  cutOff(cluster, learners);
+  const leader = operator.commitMany(LAG_MAX + 1, voters);
+  operator.snapshot(leader);
+  cluster.heal();
+  for (let waitedMs = 0; waitedMs < PARTITION_MS; waitedMs += 100) {
+    cluster.run(100);
+    operator.ask(leader, only(cluster.nodes));
+  }
+  cluster.filter(undefined);
+  operator.change(only(cluster.nodes));
+}
+
 export const snapshots: readonly Scenario<RaftContract>[] = [
   {
     id: 'D1',
@@ -74,7 +118,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       const { founders, spares } = operator;
       const members = { voters: [...founders.slice(0, 1), ...spares], learners: founders.slice(1) };
       operator.change(members);
-      const index = snapshotIndex(cluster);
+      const index = snapshotIndex(cluster, caseOf(cluster, POSITIONS));
       for (const node of cluster.nodes) operator.snapshot(node, index);
       cluster.run(SNAPSHOT_MS);
       powerFailure(cluster);
@@ -94,28 +138,15 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a server that gets a snapshot learns the members from it',
     points: 4,
     nodes: 6,
-    seeds: seedsFor(POSITIONS, 2),
+    seeds: seedsFor(RECEIVERS),
     lookAt: 'the entries with the change are gone: how does this server hear of it, and keep it?',
     run(cluster) {
-      const operator = operatorOf(cluster);
-      const [late = '', ...newVoters] = operator.spares;
-      const absent = anyFollower(cluster, operator.commit());
-      const others = cutOff(cluster, [absent]);
-      const voters = [...operator.founders, ...newVoters];
-      operator.change(only(voters), others);
-      const index = snapshotIndex(cluster);
-      for (const node of without(voters, absent)) operator.snapshot(node, index);
-      cluster.heal();
-      operator.change({ voters, learners: [late] });
-      // A leader may also keep the entries of a snapshot, and send these.
-      for (const node of [absent, late]) operator.snapshot(node, index);
-      cluster.run(SNAPSHOT_MS);
-      powerFailure(cluster, ...without(operator.founders, absent));
-      expectRestored(cluster, [absent, late], index);
-      operator.commit();
-      restartAll(cluster);
+      const receiver = caseOf(cluster, RECEIVERS);
+      if (typeof receiver === 'object') return catchUpInRole(cluster, receiver, { by: 'snapshot' });
+      sendToOldAndNewMember(cluster, receiver);
       replaceLongerLog(cluster);
       crashAfterReceiving(cluster);
+      loseSnapshotsToLearner(cluster);
     },
   },
   {

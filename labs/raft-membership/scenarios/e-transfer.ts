@@ -2,15 +2,41 @@
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
+import { isVoter } from '../checks/configurations.ts';
+import { LATEST_MESSAGE_MS } from '../checks/envelope.ts';
 import { operatorOf } from '../checks/operator.ts';
-import { expectLeaderStays, expectStableLeader, expectTransfer } from '../checks/stability.ts';
+import { expectLeaderStays, expectTransfer } from '../checks/stability.ts';
 import { anyFollower, only, SCRIPTED, SWARM } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
-import type { RaftContract } from '../checks/types.ts';
+import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
 const TARGETS = ['up to date', 'behind', 'under load'] as const;
-/** The copy of a timeoutNow arrives after the next transfer, while the leader is watched. */
-const LATE_COPY_MS = 3000;
+/** This is after most transfers are given up, and before most calls time out. */
+const LATE_REPLY_MS = 900;
+
+/** The target of a transfer begins a term, and is removed before its replies tell the leader of it. */
+function removeTarget(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const leader = operator.commit();
+  const target = anyFollower(cluster, leader);
+  const term = cluster.inspect(leader)?.term ?? 0;
+  cluster.filter((m) => {
+    if (m.from !== target) return undefined;
+    if (m.kind === 'request') return 'drop';
+    return m.body?.term > term ? LATE_REPLY_MS : undefined;
+  });
+  operator.askForTransfer(leader, target);
+  cluster.run(LATE_REPLY_MS - 200);
+  operator.ask(leader, only(without(operator.founders, target)));
+  const isRemoved = cluster.runUntil(() => !isVoter(operator.committed, target), 150);
+  cluster.filter(undefined);
+  const state = cluster.inspect(leader);
+  if (isRemoved && state?.role === 'leader' && state.term === term) {
+    cluster.note(`${target} is removed, and its last replies are late`);
+    expectLeaderStays(cluster, leader, LATE_REPLY_MS);
+  }
+  operator.commit();
+}
 
 export const transfer: readonly Scenario<RaftContract>[] = [
   {
@@ -71,7 +97,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       expectTransfer(cluster, first, second);
       expectTransfer(cluster, operator.commit(), first);
       expectLeaderStays(cluster, first);
-      operator.commit();
+      removeTarget(cluster);
     },
   },
   {
@@ -90,13 +116,14 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       operator.askForTransfer(second, third);
       cluster.filter(({ kind, method }) =>
         kind === 'request' && method === 'timeoutNow'
-          ? { duplicateAfterMs: LATE_COPY_MS }
+          ? { duplicateAfterMs: LATEST_MESSAGE_MS }
           : undefined,
       );
       expectTransfer(cluster, leader, second);
       cluster.filter(undefined);
       expectTransfer(cluster, operator.commit(), third);
-      expectStableLeader(cluster);
+      expectLeaderStays(cluster, third);
+      operator.commit();
     },
   },
   {

@@ -221,7 +221,7 @@ const freshReads: RaftClause = {
 export const reads: RaftClause = {
   id: 'reads',
   when: IN_PART_E,
-  text: 'A leader with a majority answers a read within 1 s, and applies up to its index within 1 s more. It adds no entry for it. A deposed leader answers within 1.5 s, with null.',
+  text: 'A leader with a majority, once it has committed a command of its term, answers a read within 1 s, and applies up to its index within 1 s more. It adds no entry for it. A deposed leader answers within 1.5 s, with null.',
   rules: ['no-read', 'read-never-served', 'read-not-answered', 'read-writes'],
   ...onConnectedMajority((cluster, nodes) => {
     expectReadsAnswered(cluster, nodes);

@@ -1,6 +1,7 @@
 /** Part D: snapshots and log compaction (§7). */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
@@ -11,6 +12,12 @@ import {
 } from '../checks/disk-faults.ts';
 import { LONGEST_SNAPSHOT_CHARACTERS } from '../checks/envelope.ts';
 import { injectIntoMinority } from '../checks/follower-faults.ts';
+import {
+  COMPACTED_LOGS,
+  duplicateHistory,
+  OVERLAPS,
+  overlapSnapshot,
+} from '../checks/late-requests.ts';
 import { lastPositionOf } from '../checks/messages.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
 import { shortTerms } from '../checks/plans/leader-changes.ts';
@@ -470,6 +477,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       workload.commit({ nodes: [n2, n3] });
       cluster.restart(n1);
       snapshotInsideLog(cluster);
+      for (const lag of [cluster.draw.int(1, 3), 0])
+        overlapSnapshot(cluster, { ...caseOf(cluster, OVERLAPS), lag });
       expectSnapshotKept(cluster);
     },
   },
@@ -536,6 +545,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       'does the log agree at an index that only the snapshot covers? (Figure 2, AppendEntries, 2)',
     run(cluster) {
       const workload = raft(cluster);
+      duplicateHistory(cluster, caseOf(cluster, COMPACTED_LOGS));
       const { n1, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       // n3 takes and applies what n1 sends, and n1 hears nothing of it.

@@ -2,6 +2,7 @@ import type { RaftInvariant } from '../types.ts';
 import { commits } from './commits.ts';
 import { elections } from './elections.ts';
 import { latestConfiguration } from './latest-configuration.ts';
+import { plainRaft } from './plain-raft.ts';
 import { stateMachines } from './state-machines.ts';
 import { wellFormed } from './well-formed.ts';
 
@@ -12,4 +13,5 @@ export const invariants = (): RaftInvariant[] => [
   latestConfiguration,
   elections(),
   commits(),
+  ...plainRaft(),
 ];

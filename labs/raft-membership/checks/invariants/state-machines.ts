@@ -63,6 +63,15 @@ export const stateMachines: RaftInvariant = {
     if (name === 'apply') apply(node, value, context);
     if (name !== 'restore') return;
     checkSnapshot(`${node} restored`, value, context);
+    const applied = observedOf(context).appliedIndex.get(node) ?? 0;
+    if (value.index < applied)
+      context.fail({
+        kind: 'safety',
+        ruleId: 'in-order',
+        rule: 'A server applies each index once, so a restore never goes back (contract, apply)',
+        evidence: `${node} had applied index ${applied}, and restored a snapshot of index ${value.index}`,
+        lookAt: 'with which index is a late snapshot compared?',
+      });
     observedOf(context).appliedIndex.set(node, value.index);
     observedOf(context).restoredIndex.set(node, value.index);
   },

@@ -48,9 +48,17 @@ const entries: Check = ({ entries: list }, nodes) => {
 const STATE = all(numbers('term', 'commitIndex', 'lastLogIndex', 'lastLogTerm'), configuration);
 
 const CHECKS: Readonly<Record<string, Check>> = {
-  'request appendEntries': all(numbers('term', 'prevLogIndex', 'prevLogTerm'), entries),
-  'request installSnapshot': all(numbers('term', 'lastIncludedIndex'), configuration),
-  'request requestVote': numbers('term'),
+  'request appendEntries': all(
+    numbers('term', 'prevLogIndex', 'prevLogTerm', 'leaderCommit'),
+    entries,
+  ),
+  'request installSnapshot': all(
+    numbers('term', 'lastIncludedIndex', 'lastIncludedTerm'),
+    configuration,
+  ),
+  'request requestVote': numbers('term', 'lastLogIndex', 'lastLogTerm'),
+  'request preVote': numbers('term'),
+  'reply preVote': numbers('term'),
   'reply appendEntries': numbers('term'),
   'reply installSnapshot': numbers('term'),
   'reply requestVote': numbers('term'),

@@ -48,6 +48,7 @@ export function promisesAreKept({ hasDisk }: { hasDisk: boolean }): Invariant<Ra
       const subject = { node, state, promises };
       if (unchecked.delete(node)) expectRecovered(subject, context);
       expectVoteKept(subject, context);
+      expectEntryKept(subject, context);
       expectNoStaleSuffix(subject, sentUpTo.get(state.term) ?? 0, context);
     },
   };
@@ -86,6 +87,21 @@ function expectVoteKept({ node, state, promises }: Subject, context: InvariantCo
     lookAt: hasCrashed
       ? 'where is votedFor after a crash, and is it in every file that is written anew?'
       : 'which code clears votedFor, though the term has not grown?',
+  });
+}
+
+/** A confirmed entry stays through restarts, and a committed one through later terms too. */
+function expectEntryKept({ node, state, promises }: Subject, context: InvariantContext): void {
+  const { heldEntry, vote } = promises;
+  if (heldEntry === undefined || state.lastLogIndex >= heldEntry.index) return;
+  // A leader may send an entry before its own log has it.
+  if (vote?.candidate === node || receivedStateOf(context).hasOwnRpcs) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'confirmed-entry-gone',
+    rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
+    evidence: `${node} had ${formatPosition(heldEntry)} by ${formatSeconds(heldEntry.atMs)}, and no leader has replaced it; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
+    lookAt: 'what has just cut the log, and what did it conflict with?',
   });
 }
 

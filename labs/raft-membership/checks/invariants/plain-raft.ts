@@ -1,0 +1,31 @@
+/** The invariants of the Raft lab that count no majority, and so hold whoever the members are. */
+import type { Invariant } from 'faultlab';
+import { durableBeforeReply } from '../../../raft/checks/invariants/durability.ts';
+import { oneVotePerTerm, termsOnlyGrow } from '../../../raft/checks/invariants/elections.ts';
+import { promisesAreKept } from '../../../raft/checks/invariants/promises.ts';
+import { repliesAreJustified } from '../../../raft/checks/invariants/replies.ts';
+import { isOwnRpc } from '../../../raft/checks/messages.ts';
+import { trackReceivedState } from '../../../raft/checks/received-state.ts';
+import type { RaftContract, RaftMessage } from '../../../raft/checks/types.ts';
+
+const isRefusal = (m: RaftMessage) =>
+  m.kind === 'reply' &&
+  !isOwnRpc(m) &&
+  (m.body.term > m.args.term || (m.method === 'requestVote' && !m.body.voteGranted));
+
+/** In this lab a refusal promises nothing, so its term may still be on the way to the disk. */
+const withoutRefusals = (invariant: Invariant<RaftContract>): Invariant<RaftContract> => ({
+  ...invariant,
+  onSend(m, context) {
+    if (!isRefusal(m)) invariant.onSend?.(m, context);
+  },
+});
+
+export const plainRaft = (): Invariant[] => [
+  trackReceivedState(),
+  termsOnlyGrow(),
+  oneVotePerTerm(),
+  durableBeforeReply(),
+  withoutRefusals(promisesAreKept({ hasDisk: true })),
+  repliesAreJustified({ hasLog: true, hasPreVotes: false }),
+];
