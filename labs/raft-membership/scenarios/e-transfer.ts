@@ -11,29 +11,30 @@ import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
 const TARGETS = ['up to date', 'behind', 'under load'] as const;
-/** This is after most transfers are given up, and before most calls time out. */
-const LATE_REPLY_MS = 900;
+/** A reply matters after the transfer is given up, and before its call times out. */
+const REPLY_DELAYS_MS = [900, 1400];
 
 /** The target of a transfer begins a term, and is removed before its replies tell the leader of it. */
 function removeTarget(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
+  const delayMs = caseOf(cluster, REPLY_DELAYS_MS);
   const target = anyFollower(cluster, leader);
   const term = cluster.inspect(leader)?.term ?? 0;
   cluster.filter((m) => {
     if (m.from !== target) return undefined;
     if (m.kind === 'request') return 'drop';
-    return m.body?.term > term ? LATE_REPLY_MS : undefined;
+    return m.body?.term > term ? delayMs : undefined;
   });
   operator.askForTransfer(leader, target);
-  cluster.run(LATE_REPLY_MS - 200);
+  cluster.run(delayMs - 200);
   operator.ask(leader, only(without(operator.founders, target)));
   const isRemoved = cluster.runUntil(() => !isVoter(operator.committed, target), 150);
   cluster.filter(undefined);
   const state = cluster.inspect(leader);
   if (isRemoved && state?.role === 'leader' && state.term === term) {
     cluster.note(`${target} is removed, and its last replies are late`);
-    expectLeaderStays(cluster, leader, LATE_REPLY_MS);
+    expectLeaderStays(cluster, leader, delayMs);
   }
   operator.commit();
 }

@@ -13,11 +13,11 @@ const isRefusal = (m: RaftMessage) =>
   !isOwnRpc(m) &&
   (m.body.term > m.args.term || (m.method === 'requestVote' && !m.body.voteGranted));
 
-/** In this lab a refusal promises nothing, so its term may still be on the way to the disk. */
-const withoutRefusals = (invariant: Invariant<RaftContract>): Invariant<RaftContract> => ({
+/** In this lab the term of a refusal, and a snapshot, may reach the disk after the reply. */
+const forVotesAndEntries = (invariant: Invariant<RaftContract>): Invariant<RaftContract> => ({
   ...invariant,
   onSend(m, context) {
-    if (!isRefusal(m)) invariant.onSend?.(m, context);
+    if (!isRefusal(m) && m.method !== 'installSnapshot') invariant.onSend?.(m, context);
   },
 });
 
@@ -26,6 +26,6 @@ export const plainRaft = (): Invariant[] => [
   termsOnlyGrow(),
   oneVotePerTerm(),
   durableBeforeReply(),
-  withoutRefusals(promisesAreKept({ hasDisk: true })),
+  forVotesAndEntries(promisesAreKept({ hasDisk: true })),
   repliesAreJustified({ hasLog: true, hasPreVotes: false }),
 ];

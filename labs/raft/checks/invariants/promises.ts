@@ -100,7 +100,7 @@ function expectEntryKept({ node, state, promises }: Subject, context: InvariantC
     kind: 'safety',
     ruleId: 'confirmed-entry-gone',
     rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
-    evidence: `${node} had ${formatPosition(heldEntry)} by ${formatSeconds(heldEntry.atMs)}, and no leader has replaced it; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
+    evidence: `${node} confirmed ${formatPosition(heldEntry)} at ${formatSeconds(heldEntry.atMs)}, and no leader has replaced it; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
     lookAt: 'what has just cut the log, and what did it conflict with?',
   });
 }
