@@ -24,6 +24,12 @@ export default defineMutants([
     find: '      lastLogTerm: this.#log.lastTerm,\n',
     replace: '',
   }),
+  raft('replies-before-fsync', {
+    bug: 'A reply leaves while the vote or the entries are still being written.',
+    killedBy: 'A1',
+    find: 'const reply = handle();\n    await this.#storage.sync();',
+    replace: 'const reply = handle();',
+  }),
   raft('only-commands-applied', {
     bug: 'Entries without a command are not reported to the state machine.',
     killedBy: 'A1',
