@@ -17,7 +17,8 @@ const isRefusal = (m: RaftMessage) =>
 const forVotesAndEntries = (invariant: Invariant<RaftContract>): Invariant<RaftContract> => ({
   ...invariant,
   onSend(m, context) {
-    if (!isRefusal(m) && m.method !== 'installSnapshot') invariant.onSend?.(m, context);
+    const isSnapshotReply = m.kind === 'reply' && m.method === 'installSnapshot';
+    if (!isRefusal(m) && !isSnapshotReply) invariant.onSend?.(m, context);
   },
 });
 
