@@ -60,6 +60,8 @@ function replaceLongerLog(cluster: RaftCluster): void {
   operator.commit(others);
   for (const node of others) operator.snapshot(node);
   cluster.heal();
+  // A new entry would repair the log, so only heartbeats follow the snapshot for a while.
+  cluster.run(SNAPSHOT_MS);
   operator.commit();
 }
 
