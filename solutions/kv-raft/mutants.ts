@@ -722,6 +722,12 @@ export default defineMutants([
     find: 'for (const { read } of ready) read();',
     replace: '',
   }),
+  server('reader-woken-one-entry-late', {
+    bug: 'A get that waits for its index continues only when the entry after it is applied.',
+    killedBy: 'D8',
+    find: 'reader.index <= index',
+    replace: 'reader.index < index',
+  }),
   server('read-waits-a-second-at-most', {
     bug: 'A get that has waited a second for its index is answered from what is there.',
     killedBy: 'D8',

@@ -70,6 +70,27 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   cluster.invoke(leader, 'unstall');
 }
 
+/** Each get waits alone for the last entry of the log, so only that entry can end its wait. */
+function readBehindLastWrite(cluster: Cluster<KvRaftContract>): void {
+  const workload = kvWorkload(cluster);
+  const { c1: reader, c2: writer } = cluster.ids;
+  const [x] = workload.keys;
+  workload.settle();
+  const leader = introduceClients(cluster);
+  cluster.note(`each get reaches ${leader} just before it applies the last entry of its log`);
+  expectOneRequestEach(cluster, () => {
+    for (let i = 0; i < 4; i++) {
+      cluster.invoke(leader, 'stall');
+      workload.put(writer, x);
+      cluster.run(APPLY_MS);
+      workload.get(reader, x);
+      cluster.run(APPLY_MS);
+      cluster.invoke(leader, 'unstall');
+      workload.settle();
+    }
+  });
+}
+
 export const reads: readonly Scenario<KvRaftContract>[] = [
   {
     id: 'D1',
@@ -314,6 +335,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       resetClocks(cluster);
       workload.settle(ANSWER_WITHIN_MS / SLOW_READER_RATE);
       readBehindWrites(cluster);
+      readBehindLastWrite(cluster);
       finish(cluster);
     },
   },
