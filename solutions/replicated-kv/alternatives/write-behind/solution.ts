@@ -461,12 +461,9 @@ export default class Replica implements ReplicaLike {
     await this.#ready;
     const agreed = () => this.#positionAt(this.#commit) as Place;
     if (!this.#acceptsEpoch(epoch)) return { ok: false, epoch: this.#promised, agreed: agreed() };
-    const isKnown = prev.index < this.#base.index || this.#has(prev);
-    // Only in mode async: the base covers an index at which the primary has a later entry.
-    const isBaseWrong = [prev, ...entries].some(
-      (each) => each.index <= this.#base.index && each.epoch > this.#base.epoch,
-    );
-    if (!isKnown || isBaseWrong) return { ok: false, epoch, agreed: agreed() };
+    // In mode async, a base of an earlier epoch may cover entries that this primary lacks.
+    const isCovered = prev.index < this.#base.index && this.#base.epoch === epoch;
+    if (!isCovered && !this.#has(prev)) return { ok: false, epoch, agreed: agreed() };
     for (const entry of entries) {
       if (entry.index > this.#base.index && !this.#has(entry)) this.#appendEntry(entry);
     }
