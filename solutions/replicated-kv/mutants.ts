@@ -1087,4 +1087,46 @@ export default defineMutants([
     killedBy: 'B11',
     edit: inForwarding(['snapshot.index > index', 'snapshot.index !== index']),
   },
+  wal('rewrite-at-a-fixed-size', {
+    bug: 'The log is rewritten whenever it exceeds a fixed size, even if the values alone do.',
+    killedBy: 'A6',
+    find: 'Math.max(LOG_BYTES_MIN, GROWTH * this.#baseBytes)',
+    replace: 'LOG_BYTES_MIN',
+  }),
+  wal('rewrite-not-awaited', {
+    bug: 'The next batch is written while the log is still being rewritten.',
+    killedBy: 'A6',
+    find: 'await this.#rewrite([])',
+    replace: 'void this.#rewrite([])',
+  }),
+  primary('install-not-counted', {
+    bug: 'A primary does not note that a follower has its snapshot, and sends one again and again.',
+    killedBy: 'B11',
+    find: 'if (reply.ok) this.#recordMatch(follower, snapshot.index);',
+    replace: '',
+  }),
+  primary('unconfirmed-get-answered', {
+    bug: 'A get that no majority confirms in time is answered all the same.',
+    killedBy: 'C17',
+    find: '.then(() => false)',
+    replace: '.then(() => true)',
+  }),
+  replica('serves-before-its-record-is-durable', {
+    bug: 'A new primary sends entries before its disk shows that it has served in this epoch.',
+    killedBy: 'C10',
+    find: 'await this.#write(first);',
+    replace: 'void this.#write(first);',
+  }),
+  replica('fenced-during-takeover', {
+    bug: 'A replica becomes primary although a fence came while it wrote its first entry.',
+    killedBy: 'C12',
+    find: 'if (this.#promised !== view.epoch) return;',
+    replace: '',
+  }),
+  replica('fence-during-boot', {
+    bug: 'A fence is handled before the log is read, which then brings back the older promise.',
+    killedBy: 'C15',
+    find: 'await this.#ready;\n    const ok =',
+    replace: 'const ok =',
+  }),
 ]);

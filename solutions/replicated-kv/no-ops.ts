@@ -5,7 +5,6 @@ export default {
     earns: {
       C7: 'only the primary crashes, and what it alone had is lost in this mode; for its disk, B4 asks',
       C12: 'about a promise that is kept while the node is up; what it is worth after a crash, C5 asks',
-      C15: 'about a message that comes late, to a replica that has not crashed',
     },
   },
   'refuses everything': {

@@ -65,6 +65,7 @@ const entry: Check = (value) => {
 const snapshot: Check = (value) => position(value) ?? objectWith({ values: object })(value);
 
 const SHAPES: Readonly<Record<string, Check>> = {
+  'request of view': objectWith({ epoch: wholeNumber }),
   'request of append': objectWith({
     epoch: wholeNumber,
     prev: position,

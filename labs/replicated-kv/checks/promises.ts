@@ -4,7 +4,7 @@
  */
 import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import type { Epoch, LogIndex, Place } from '../contract.ts';
+import type { Epoch, LogIndex, Place, PutArgs } from '../contract.ts';
 import { logHistory } from './log-history.ts';
 import {
   type EmitArguments,
@@ -33,6 +33,8 @@ interface Claim {
 
 const NO_PROMISE: EpochPromise = { epoch: 0, description: '', upTo: 0 };
 
+const putId = ({ key, value }: PutArgs) => `${key}=${value}`;
+
 class PromiseInvariant implements Invariant<ReplicatedKvContract> {
   readonly name = 'promises';
   readonly #primaries = new Map<Epoch, NodeId>();
@@ -42,6 +44,8 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
    * object, which its reply shares.
    */
   readonly #promiseAtDelivery = new WeakMap<object, EpochPromise>();
+  /** The first replica that each put reached, and its promise at that time. */
+  readonly #putArrivals = new Map<string, { node: NodeId; promised: EpochPromise }>();
   /** Each replica's highest acknowledgement in its latest epoch. */
   readonly #latestAcks = new Map<NodeId, Claim>();
   readonly #latestFences = new Map<NodeId, Claim>();
@@ -61,6 +65,11 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   onDeliver({ kind, method, to, body }: Message): void {
+    if (kind === 'request' && method === 'put' && !this.#putArrivals.has(putId(body)))
+      this.#putArrivals.set(putId(body), {
+        node: to,
+        promised: this.#promised.get(to) ?? NO_PROMISE,
+      });
     if (kind !== 'request' || (method !== 'append' && method !== 'install')) return;
     this.#highestEpochs.set(to, Math.max(body.epoch, this.#highestEpochs.get(to) ?? 0));
     if (!this.#promiseAtDelivery.has(body))
@@ -75,11 +84,20 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
       this.#onLogReply(message, context);
   }
 
-  /** A primary has its own copy of each put that it acknowledges. */
+  /** A primary has its own copy of each put that it acknowledges, taken before any later promise. */
   #onPutReply({ from, args, body }: ReplyOf<'put'>, context: InvariantContext): void {
     const entry = body.ok ? logHistory(context).entryOf(args, body.version) : undefined;
-    if (entry && this.#primaries.get(entry.epoch) === from)
-      this.#recordAck(from, { epoch: entry.epoch, index: entry.index, atMs: context.nowMs });
+    if (!entry || this.#primaries.get(entry.epoch) !== from) return;
+    const arrival = this.#putArrivals.get(putId(args));
+    if (arrival?.node === from && arrival.promised.epoch > entry.epoch)
+      context.fail({
+        kind: 'safety',
+        ruleId: 'taken-after-promise',
+        rule: 'A promise to a new epoch: nothing from an earlier one is taken any more (contract, FenceReply)',
+        evidence: `${from} had ${arrival.promised.description}; then it took a put of ${args.key} as primary of epoch ${entry.epoch}, and acknowledged it at ${formatSeconds(context.nowMs)}`,
+        lookAt: 'what does a fence do to a replica that is primary, or is just becoming primary?',
+      });
+    this.#recordAck(from, { epoch: entry.epoch, index: entry.index, atMs: context.nowMs });
   }
 
   #onLogReply(message: ReplyOf<LogMethod>, context: InvariantContext): void {
@@ -122,6 +140,11 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         : `refused ${request}, and named ${body.epoch} as the highest epoch that it had promised`;
       return { promise: promised.description, response };
     }
+    if (body.ok && args.epoch > Math.max(1, body.epoch))
+      return {
+        promise: `received an ${method} of epoch ${args.epoch}`,
+        response: `said ok, but named ${body.epoch} as the highest epoch that it had promised`,
+      };
     // The fence has overtaken this request, and the sender will count a copy that it did not report.
     const fence = this.#latestFences.get(from);
     if (!body.ok || !fence || fence.epoch <= body.epoch || end.index <= fence.index)

@@ -145,8 +145,20 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
         workload.powerCycle(s1, round === 6 ? 'torn' : 'lose');
         workload.readAndCheckKeys(s1, 10);
       }
+      cluster.expect(workload.refused === 0, {
+        kind: 'liveness',
+        ruleId: 'no-puts',
+        rule: 'A store whose disk works takes puts (contract, StoreLike.put)',
+        evidence: `no disk operation was made to fail, and ${s1} answered ${workload.refused} of its puts with disk`,
+        lookAt: 'what happens to a put that comes while the log is being rewritten?',
+      });
       const { draw } = cluster;
-      // The log must not be rewritten all the time.
+      // The log must not be rewritten all the time, even if the values alone make it long.
+      const isLarge = cluster.seed % 3 === 2;
+      if (isLarge) {
+        workload.put(s1, 'long', undefined, workload.newValue(LONGEST_VALUE));
+        workload.awaitPendingCalls(s1);
+      }
       const before = cluster.boundaryCount(s1, 'fsync');
       workload.runClients(s1, { callers: 1, puts: 200, keys: draw.int(5, 10), valueBytes: 20 });
       const cost = cluster.boundaryCount(s1, 'fsync') - before;
@@ -154,7 +166,8 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'contract',
         ruleId: 'needless-fsyncs',
         rule: '200 puts, one after another, cost at most 300 fsyncs (handout, The contract)',
-        evidence: `200 puts cost ${cost} fsyncs`,
+        evidence: `200 puts cost ${cost} fsyncs${isLarge ? `, while another key held ${LONGEST_VALUE} characters` : ''}`,
+        lookAt: 'what makes a rewrite of the log due, and is that still so right after one?',
       });
     },
   },

@@ -1,13 +1,19 @@
 /** Part B at its limits: larger clusters, long absences, and faults while a snapshot is installed. */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
-import { LATEST_MESSAGE_MS } from '../checks/envelope.ts';
+import { LATEST_MESSAGE_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { LONGEST_VALUE, ODD_PAIRS } from '../checks/keys.ts';
 import { expectOnAllDisks, expectRecovered, LAG_MS } from '../checks/recovery.ts';
 import { followerSwarm } from '../checks/replica-swarm.ts';
-import { replicaWorkload } from '../checks/replica-workload.ts';
+import { RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
 import { SWARM_B } from '../checks/seeds.ts';
-import { copiesNeeded, powerCycle, putUntilCompacted, startInMode } from '../checks/steps.ts';
+import {
+  copiesNeeded,
+  powerCycle,
+  putUntilCompacted,
+  restartSlowly,
+  startInMode,
+} from '../checks/steps.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 
 const MODES = ['quorum', 'quorum', 'sync', 'sync'] as const;
@@ -42,10 +48,20 @@ const slowDisk: Fault = (cluster, follower) => {
   cluster.after(400, () => cluster.disk(follower, { fsyncMs: 1 }));
 };
 
+/** The snapshot arrives while the follower still reads its log. */
+const slowBoot: Fault = (cluster, follower) => {
+  cluster.crash(follower);
+  restartSlowly(cluster, follower, 300);
+};
+
+/** The follower boots with the snapshot as the last record of its log. */
+const crashAfterReply: Fault = (cluster, follower) =>
+  cluster.crashAt(follower, 'send', 1, 'install.reply');
+
 /** What a follower meets as it comes back, one fault for each absence. */
 const INSTALL_FAULTS: readonly (readonly Fault[])[] = [
-  [crashAt('write', 1), crashAt('fsync', 2), loseFirstInstall('request'), failFsyncs],
-  [crashAt('fsync', 1), crashAt('write', 2), loseFirstInstall('reply'), slowDisk],
+  [crashAt('write', 1), crashAt('fsync', 2), loseFirstInstall('request'), failFsyncs, slowBoot],
+  [crashAt('fsync', 1), crashAt('write', 2), loseFirstInstall('reply'), slowDisk, crashAfterReply],
   [crashAt('write', 3), crashAt('fsync', 3), crashAt('write', 4)],
 ];
 
@@ -77,6 +93,34 @@ function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: No
   workload.expectConverged(workload.replicas, 0);
   cluster.filter(undefined);
 }
+
+/** A copy of an append arrives when the follower has compacted its entries. */
+function repeatAppendLate(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
+  const { c1 } = cluster.ids;
+  cluster.filter(({ kind, method, to }) =>
+    kind === 'request' && method === 'append' && to === follower
+      ? { duplicateAfterMs: LATEST_MESSAGE_MS }
+      : undefined,
+  );
+  replicaWorkload(cluster).expectPut(c1, 'hot1', `${follower} has caught up`);
+  cluster.run(LAG_MS);
+  cluster.filter(undefined);
+  putUntilCompacted(cluster, c1, follower);
+  cluster.run(LATEST_MESSAGE_MS);
+}
+
+/** A snapshot arrives during the slow fsync of earlier entries, which then fails. */
+function overtakeFailingWrite(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
+  cluster.disk(follower, { fsyncMs: SLOWEST_FSYNC_MS });
+  cluster.failNextFsync(follower);
+  putUntilCompacted(cluster, cluster.ids.c1);
+  cluster.disk(follower, { fsyncMs: 1 });
+  cluster.run(2 * SLOWEST_FSYNC_MS);
+  powerCycle(cluster, follower);
+}
+
+/** The ways in which a snapshot and entries pass each other. */
+const REORDERINGS: readonly Fault[] = [repeatAppendLate, overtakeFailingWrite, deliverInstallLate];
 
 export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
   {
@@ -128,7 +172,7 @@ export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
     seeds: seedsFor(INSTALL_FAULTS),
     lookAt: 'an install stops halfway: what is on the disk, and what does the primary send next?',
     run(cluster) {
-      const { c1, n3 } = cluster.ids;
+      const { c1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all replicas are well');
       for (const [i, fault] of caseOf(cluster, INSTALL_FAULTS).entries()) {
@@ -149,8 +193,12 @@ export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
         workload.expectConverged(workload.replicas, 0);
       }
       cluster.heal();
-      if (caseOf(cluster, INSTALL_FAULTS) === INSTALL_FAULTS.at(-1))
-        deliverInstallLate(cluster, n3);
+      cluster.isolate(n2);
+      const situation = `${n3} has caught up, and ${n2} is away`;
+      workload.expectPut(c1, 'k1', situation, RECOVERY_WITHIN_MS);
+      cluster.heal();
+      workload.expectConverged();
+      caseOf(cluster, REORDERINGS)(cluster, n3);
       expectOnAllDisks(cluster, expectRecovered(cluster));
     },
   },

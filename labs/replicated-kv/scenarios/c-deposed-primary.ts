@@ -1,7 +1,9 @@
 /** Part C: deposed primaries, and their leftover entries and messages. */
 
 import type { Cluster, NodeId, Scenario } from 'faultlab';
+import { caseOf } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
+import { expectRecovered } from '../checks/recovery.ts';
 import { FAILOVER_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
 import { SCRIPTED } from '../checks/seeds.ts';
 import {
@@ -50,6 +52,96 @@ function deliverFenceLate(cluster: Cluster<ReplicatedKvContract>): void {
   cluster.run(Math.max(0, arrivalMs - cluster.nowMs));
   silence(VIEW_SERVICE, ...workload.others(second, follower ?? ''));
   cluster.run(500);
+}
+
+/** Long enough for a poll, and so short that the view service still waits for the answer. */
+const FENCE_DELAY_MS = 80;
+
+/**
+ * A replica learns that it is primary `viewLagMs` after the next fence has reached it, or before if
+ * that is negative. The third replica misses this fence, and would still follow it.
+ */
+function fenceDuringTakeover(cluster: Cluster<ReplicatedKvContract>, viewLagMs: number): void {
+  const workload = replicaWorkload(cluster);
+  const { primary: first, view } = workload;
+  cluster.isolate(first);
+  const second = awaitNextView(cluster, view?.epoch ?? 0);
+  const [third = ''] = workload.others(first, second);
+  cluster.heal();
+  for (const node of [second, third]) cutLink(cluster, first, node);
+  cutLink(cluster, third, VIEW_SERVICE);
+  cluster.disk(second, { fsyncMs: 20 });
+  let arrivalMs = 0;
+  cluster.filter(({ method, from, to }) => {
+    if (from !== VIEW_SERVICE || to !== second) return undefined;
+    if (method === 'fence') arrivalMs ||= cluster.nowMs + FENCE_DELAY_MS;
+    const delayMs = arrivalMs + (method === 'view' ? viewLagMs : 0) - cluster.nowMs;
+    return delayMs > 0 ? delayMs : 'drop';
+  });
+  cluster.runUntil(() => arrivalMs > 0, FAILOVER_WITHIN_MS);
+  cluster.note(`${second} hears that it is primary just as the next fence reaches it`);
+  for (let i = 1; i <= 10; i++) {
+    workload.put(cluster.ids.c2, `a${i}`);
+    cluster.run(30);
+  }
+  cluster.filter(undefined);
+  cluster.disk(second, { fsyncMs: 1 });
+  cluster.heal();
+  expectRecovered(cluster);
+  expectNothingLost(cluster);
+}
+
+/** A follower gets a fence while it reads its log. Then it hears only the old primary. */
+function fenceDuringBoot(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const { primary } = workload;
+  const [follower = ''] = workload.others(primary);
+  cluster.crash(follower);
+  cluster.isolate(primary);
+  let isFenceSent = false;
+  cluster.filter(({ method, to }) => {
+    if (to !== follower) return undefined;
+    isFenceSent ||= method === 'fence';
+    return method === 'fence' ? 10 : 'drop';
+  });
+  cluster.runUntil(() => isFenceSent, FAILOVER_WITHIN_MS);
+  restartSlowly(cluster, follower);
+  cluster.run(200);
+  cluster.filter(undefined);
+  cluster.partition([primary, follower]);
+  cluster.run(500);
+}
+
+/** The primary is promoted again, and only then gets the refusals of its earlier appends. */
+function deliverRefusalsLate(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const { primary, view } = workload;
+  cluster.filter(({ kind, method, from, to, args, body }) => {
+    if (method === 'view' && from === primary) return workload.view === view ? 'drop' : undefined;
+    if (method === 'fence' && to === primary) return 60;
+    return kind === 'reply' && method === 'append' && body.epoch > args.epoch ? 90 : undefined;
+  });
+  awaitNextView(cluster, view?.epoch ?? 0);
+  cluster.run(200);
+  cluster.filter(undefined);
+  expectRecovered(cluster);
+}
+
+/** A primary with an open put hears of its successor only by the appends that replace the entry. */
+function deposeByAppend(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const { c2 } = cluster.ids;
+  const { primary, view } = workload;
+  cluster.filter(({ kind, from, to }) => {
+    const caller = kind === 'request' ? from : to;
+    return caller === primary || (caller === VIEW_SERVICE && to === primary) ? 'drop' : undefined;
+  });
+  cluster.run(300);
+  workload.put(c2, 'k1');
+  awaitNextView(cluster, view?.epoch ?? 0);
+  workload.awaitPendingCalls();
+  cluster.filter(undefined);
+  expectRecovered(cluster);
 }
 
 export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
@@ -152,6 +244,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       for (const key of ['k1', 'k2', 'k3']) workload.get(c1, key);
       workload.awaitPendingCalls();
       expectConsistent(cluster);
+      fenceDuringTakeover(cluster, caseOf(cluster, [-5, 28, -15]));
     },
   },
   {
@@ -175,10 +268,14 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
       cluster.heal();
       workload.awaitPendingCalls();
+      cluster.clockRate(c1, 1);
       workload.expectPut(c2, 'k3', 'all is well again', FAILOVER_WITHIN_MS);
       workload.get(c2, 'k1');
       workload.awaitPendingCalls();
       expectConsistent(cluster);
+      // The first change of view promotes the replica that `choose` prefers among equals.
+      for (let i = 0; i < 3; i++) deliverRefusalsLate(cluster);
+      deposeByAppend(cluster);
     },
   },
   {
@@ -198,8 +295,10 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       workload.put(c1, 'alone');
       const second = awaitNextView(cluster, 1);
       const [third = '', unreachable = ''] = workload.others(n1, n5, second);
+      // In these runs a snapshot is the first that n5 hears of the new epoch.
+      if (cluster.seed % 3 === 2) cutLink(cluster, second, n5);
       workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
-      if (cluster.seed % 3 === 0) {
+      if (cluster.seed % 3 !== 1) {
         // The snapshot that n5 gets must not replace its promise.
         cutLink(cluster, second, n5);
         putUntilCompacted(cluster, c2);
@@ -275,7 +374,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       workload.awaitPendingCalls();
       expectConsistent(cluster);
       cluster.sometimes('something came late', isSent);
-      deliverFenceLate(cluster);
+      caseOf(cluster, [deliverFenceLate, deliverFenceLate, fenceDuringBoot])(cluster);
     },
   },
   {
@@ -286,9 +385,12 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
     seeds: SCRIPTED,
     lookAt: 'the last primary knew which entries are committed: since when does this one?',
     run(cluster) {
-      const { c1, c2, n1 } = cluster.ids;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all is well');
+      // In these runs n3 lags, so the first answer that the next primary gets is a refusal.
+      const isLagging = cluster.seed % 3 === 0;
+      if (isLagging) for (const node of [n1, n2]) cutLink(cluster, node, n3);
       // The others get this entry, and never hear from n1 that it is committed.
       const last = workload.newValue();
       let index = Number.POSITIVE_INFINITY;
@@ -306,6 +408,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.crash(n1);
       hasPrimaryCrashed = true;
       awaitNextView(cluster, 1);
+      if (isLagging) cluster.after(100, () => cluster.heal());
       for (let ms = 1; ms < 300; ms += 15) cluster.after(ms, () => workload.get(c2, 'k1'));
       cluster.run(300);
       cluster.filter(undefined);

@@ -3,7 +3,8 @@
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { LAG_MS } from '../checks/recovery.ts';
+import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
+import { expectRecovered, LAG_MS } from '../checks/recovery.ts';
 import {
   FAILOVER_WITHIN_MS,
   RECOVERY_WITHIN_MS,
@@ -138,6 +139,21 @@ function loseEntriesTo(cluster: Cluster<ReplicatedKvContract>, node: NodeId): vo
   );
   cluster.run(1500);
   cluster.filter(undefined);
+}
+
+/** The next primary loses power during the first fsync of its epoch, and is back at once. */
+function rebootDuringTakeover(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  cluster.crash(workload.primary);
+  const next = awaitNextView(cluster, workload.view?.epoch ?? 0);
+  restartAll(cluster, workload.replicas);
+  for (const fsyncMs of [SLOWEST_FSYNC_MS, 1]) {
+    cluster.disk(next, { fsyncMs });
+    powerCycle(cluster, next);
+    workload.put(cluster.ids.c1, 'k1');
+    cluster.run(200);
+  }
+  expectRecovered(cluster);
 }
 
 export const failover: readonly Scenario<ReplicatedKvContract>[] = [
@@ -540,6 +556,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         workload.awaitPendingCalls();
       }
       expectConsistent(cluster);
+      rebootDuringTakeover(cluster);
     },
   },
 ];

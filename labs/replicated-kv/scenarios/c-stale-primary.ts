@@ -85,6 +85,7 @@ const TAILS = [
   { count: 20, valueBytes: 0, reboots: false },
   { count: 20, valueBytes: 2500, reboots: true },
   { count: 250, valueBytes: 60, reboots: true },
+  { count: 0, valueBytes: 0, reboots: false },
 ];
 
 export const stalePrimary: readonly Scenario<ReplicatedKvContract>[] = [
@@ -97,12 +98,17 @@ export const stalePrimary: readonly Scenario<ReplicatedKvContract>[] = [
     lookAt: 'whose answers does this primary count, how often, and from which epoch?',
     run(cluster) {
       const { c1, c2, c3, n1, n2, n3, n4, n5 } = cluster.ids;
+      const { count, valueBytes, reboots } = caseOf(cluster, TAILS);
+      // Without a tail, n1 never hears n5, and its very first get waits until it is given up.
+      const isFirstGet = count === 0;
+      if (isFirstGet) cutLink(cluster, n1, n5);
       const workload = startInMode(cluster, 'quorum');
-      workload.expectPut(c1, 'k1', 'all is well');
-      workload.expectGet(c3, 'k1', 'all is well');
+      const situation = isFirstGet ? `only ${n5} is away` : 'all is well';
+      workload.expectPut(c1, 'k1', situation);
+      if (isFirstGet) workload.expectPut(c3, 'k1', situation);
+      else workload.expectGet(c3, 'k1', situation);
       // n2 goes on confirming n1, and a long tail that the next primary will replace.
       cluster.partition([n1, n2, c1, c3], [n3, n4, n5, VIEW_SERVICE, c2]);
-      const { count, valueBytes, reboots } = caseOf(cluster, TAILS);
       for (let i = 1; i <= count; i++)
         workload.put(c1, `tail${i}`, undefined, workload.newValue(valueBytes));
       const second = awaitNextView(cluster, 1);
@@ -110,6 +116,7 @@ export const stalePrimary: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(1);
       for (let i = 0; i < 3; i++) workload.get(c3, 'k1');
       cluster.run(300);
+      if (isFirstGet) workload.awaitPendingCalls();
       if (reboots) for (const node of [n1, n2]) powerCycle(cluster, node);
       cluster.heal();
       workload.expectPut(c2, 'k2', 'all is well again', FAILOVER_WITHIN_MS);

@@ -3,8 +3,8 @@ import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst } from '../../kit/faults.ts';
 import { expectQuiet } from '../checks/costs.ts';
-import { shortFaultEnvelope } from '../checks/envelope.ts';
-import { expectOnAllDisks, expectRecovered } from '../checks/recovery.ts';
+import { LATEST_MESSAGE_MS, shortFaultEnvelope } from '../checks/envelope.ts';
+import { expectOnAllDisks, expectRecovered, LAG_MS } from '../checks/recovery.ts';
 import { swarmOver, withoutReads } from '../checks/replica-swarm.ts';
 import {
   FAILOVER_WITHIN_MS,
@@ -44,12 +44,13 @@ const TAKEOVER_FAULTS: readonly ((cluster: Cluster, primary: NodeId) => void)[] 
   (cluster, primary) => cluster.disk(primary, { fsyncMs: 400 }),
 ];
 
-/** Which side of a partition puts so much that it replaces its log by a snapshot. */
+/** How many puts are lost at least, and which side of a partition puts so much that it compacts. */
 const DIVERGENCES = [
-  { isOldLong: false, isNewLong: false },
-  { isOldLong: true, isNewLong: false },
-  { isOldLong: false, isNewLong: true },
-  { isOldLong: true, isNewLong: true },
+  { lostCount: 5, isOldLong: false, isNewLong: false },
+  { lostCount: 5, isOldLong: true, isNewLong: false },
+  { lostCount: 5, isOldLong: false, isNewLong: true },
+  { lostCount: 5, isOldLong: true, isNewLong: true },
+  { lostCount: 1, isOldLong: false, isNewLong: false },
 ];
 
 const OUTAGE_MS = 20_000;
@@ -66,6 +67,28 @@ function replacePrimary(cluster: Cluster<ReplicatedKvContract>): NodeId {
   cluster.filter(undefined);
   cluster.heal();
   return next;
+}
+
+/** The first snapshot for each diverged replica arrives when it has long caught up and compacted. */
+function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const { c2, n1, n2 } = cluster.ids;
+  const remaining = new Set([n1, n2]);
+  cluster.filter(({ kind, method, to }) =>
+    kind === 'request' && method === 'install' && remaining.delete(to)
+      ? LATEST_MESSAGE_MS
+      : undefined,
+  );
+  workload.expectConverged();
+  cluster.filter(undefined);
+  putUntilCompacted(cluster, c2, n2);
+  workload.expectConverged();
+  cluster.run(LAG_MS);
+  // A cut would also lose the late snapshots.
+  cluster.filter(({ to }) => (to === n1 || to === n2 ? 'drop' : undefined));
+  cluster.run(LATEST_MESSAGE_MS);
+  workload.expectConverged(workload.replicas, 0);
+  cluster.filter(undefined);
 }
 
 export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
@@ -144,12 +167,12 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
       'a follower has applied entries that the new primary lacks: how does it get rid of them?',
     run(cluster) {
       const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
-      const { isOldLong, isNewLong } = caseOf(cluster, DIVERGENCES);
+      const { lostCount, isOldLong, isNewLong } = caseOf(cluster, DIVERGENCES);
       const workload = startInMode(cluster, 'async');
       for (const key of ['k1', 'kept']) workload.expectPut(c1, key, 'all is well');
       workload.expectConverged();
       cluster.partition([n1, n2, c1], [n3, n4, n5, VIEW_SERVICE, c2]);
-      for (const key of ['kept', 'lost1', 'lost2', 'lost3', 'lost4']) workload.put(c1, key);
+      for (let i = 0; i < lostCount; i++) workload.put(c1, i === 0 ? 'kept' : `lost${i}`);
       workload.awaitPendingCalls();
       if (isOldLong) putUntilCompacted(cluster, c1, n1);
       awaitNextView(cluster, 1);
@@ -157,6 +180,7 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
       if (isNewLong) putUntilCompacted(cluster, c2);
       powerCycle(cluster, cluster.draw.pick([n1, n2]));
       cluster.heal();
+      if (isOldLong && !isNewLong) deliverRollbacksLate(cluster);
       expectOnAllDisks(cluster, expectRecovered(cluster));
     },
   },
