@@ -2,18 +2,18 @@ import { defineConfig } from 'vitest/config';
 import { SIMULATION_FLAGS } from './grader/realm/flags.ts';
 
 export default defineConfig({
-  // 'faultlab' is the sources here, not what was last compiled of them.
+  // 'faultlab' resolves to the sources here, not to the last build.
   ssr: {
     resolve: { conditions: ['@faultlab/source', 'module', 'node', 'development|production'] },
   },
   test: {
     execArgv: [...SIMULATION_FLAGS],
     setupFiles: ['grader/testing/setup.ts'],
-    // For what hangs. What is only slow, on a machine that is busy, is right all the same.
+    // These only catch hangs: a test that is slow on a busy machine must still pass.
     testTimeout: 120_000,
     hookTimeout: 120_000,
     tags: [{ name: 'long', description: 'left out by npm test, run by npm run test:long' }],
-    // Commands to paste read the same however the tests were started.
+    // Suggested commands are printed the same however the tests were started.
     env: { npm_command: '' },
   },
 });

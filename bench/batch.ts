@@ -1,9 +1,8 @@
 /**
- * ▲ What a batch costs beyond the gradings themselves: 100 submissions of kv-server, right and
- * wrong ones, two at a time, against the CPU time of `lab grade` for each, one after the other.
- * What is left is the batch's own: rosters, the copies of hand-ins, result files, the tables at the
- * end – and what two gradings on two cores take from each other. Bar: 30 %.
- * Run: npm run bench -- batch (half an hour; STUDENTS=6 for fewer)
+ * ▲ The overhead of a batch: 100 correct and buggy submissions of kv-server, two at a time, against
+ * the CPU time of `lab grade` for each, one after the other. The difference comes from rosters,
+ * copying submissions, result files, the final tables, and contention between two gradings on two
+ * cores. Target: 30 %. Run: npm run bench -- batch (half an hour; STUDENTS=6 for fewer)
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,15 +25,15 @@ const OVERHEAD_MAX = 0.3;
 
 const lab = asSimulated(await loadLab(LAB));
 
-/** CPU time of this process and of those that it started and that have ended, in seconds. */
+/** CPU time of this process and its exited children, in seconds. */
 function cpuSeconds(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').pop()?.split(' ') ?? [];
   const ticks = fields.slice(11, 15).reduce((sum, text) => sum + Number(text), 0);
   return ticks / 100;
 }
 
-/** Half of them right, one in ten not begun, the others with one known bug each. */
-function handIn(folder: string, i: number): void {
+/** Half of the submissions are correct, one in ten is the skeleton, and the rest are mutants. */
+function writeSubmission(folder: string, i: number): void {
   if (i % 10 === 9) {
     cpSync(join(labFolder(LAB), 'skeleton'), folder, { recursive: true });
     return;
@@ -46,7 +45,7 @@ function handIn(folder: string, i: number): void {
     const path = join(folder, edit.file);
     writeFileSync(path, applyEdit(readFileSync(path, 'utf8'), edit));
   }
-  // No two are the same.
+  // Make each submission unique.
   writeFileSync(
     join(folder, 'server.ts'),
     `${readFileSync(join(folder, 'server.ts'), 'utf8')}// ${i}\n`,
@@ -57,7 +56,7 @@ function handIn(folder: string, i: number): void {
 async function secondsOf(work: () => Promise<void>): Promise<number> {
   const before = cpuSeconds();
   await work();
-  // By then the last workers have ended, and are counted.
+  // Wait for the last workers to exit, so that their CPU time is counted.
   await new Promise((resolve) => setTimeout(resolve, 500));
   return cpuSeconds() - before;
 }
@@ -67,12 +66,12 @@ try {
   for (let i = 0; i < STUDENTS; i++) {
     const folder = join(base, 'class', `student-${String(i).padStart(3, '0')}`);
     mkdirSync(folder, { recursive: true });
-    handIn(folder, i);
+    writeSubmission(folder, i);
   }
   const { students, table } = await readRoster(join(base, 'class'));
   const folderOf = (name: string) => join(base, 'class', name);
   const points: number[] = [];
-  const ownSeconds = await secondsOf(async () => {
+  const sequentialSeconds = await secondsOf(async () => {
     for (const { name } of students) {
       const request = { lab: LAB, submission: folderOf(name), seeds: { mode: 'grade' } as const };
       points.push((await grade({ ...request, isolation: 'course', jobs: 1 })).earned);
@@ -80,7 +79,7 @@ try {
   });
 
   const out = join(base, 'grades');
-  const wholeSeconds = await secondsOf(async () => {
+  const batchSeconds = await secondsOf(async () => {
     const results = await gradeBatch({
       students,
       submissionsOf: async ({ name }) => [{ lab, folder: folderOf(name), references: {} }],
@@ -105,10 +104,12 @@ try {
       throw new Error(`${other.student} has ${other.report?.earned} points in the batch only`);
   });
 
-  const overhead = wholeSeconds / ownSeconds - 1;
+  const overhead = batchSeconds / sequentialSeconds - 1;
   const each = (seconds: number) => `${((1000 * seconds) / STUDENTS).toFixed(0)} ms each`;
-  console.log(`one after the other   ${ownSeconds.toFixed(1)} s of CPU, ${each(ownSeconds)}`);
-  console.log(`the whole batch       ${wholeSeconds.toFixed(1)} s of CPU, ${each(wholeSeconds)}`);
+  console.log(
+    `one after the other   ${sequentialSeconds.toFixed(1)} s of CPU, ${each(sequentialSeconds)}`,
+  );
+  console.log(`the whole batch       ${batchSeconds.toFixed(1)} s of CPU, ${each(batchSeconds)}`);
   console.log(
     `overhead              ${(100 * overhead).toFixed(0)} %   (bar: ${100 * OVERHEAD_MAX} %)`,
   );

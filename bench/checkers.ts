@@ -60,8 +60,8 @@ function compareWithPorcupine(): void {
   const kvLog = (name: string) =>
     readOperations(kvReader, readHistory(readRecording(`porcupine/kv/${name}.txt`)));
 
-  const fixedMs = median(fixedWork);
-  const scale = fixedMs / BASELINE_MS.fixedWork;
+  const calibrationMs = median(fixedWork);
+  const scale = calibrationMs / BASELINE_MS.fixedWork;
   const etcdMs = median(() => {
     for (const log of logs) checkLinearizability(etcd.model, log);
   });
@@ -69,7 +69,7 @@ function compareWithPorcupine(): void {
   const okMs = median(() => checkLinearizability(kvReader.model, ok));
   const ratio = (ms: number, go: number) => `${(ms / (go * scale)).toFixed(2)} × Go`;
   console.log(
-    `fixed work           ${fixedMs.toFixed(0)} ms, ${scale.toFixed(2)} × the time there`,
+    `fixed work           ${calibrationMs.toFixed(0)} ms, ${scale.toFixed(2)} × the time there`,
   );
   console.log(
     `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${ratio(etcdMs, BASELINE_MS.goEtcd)}   (bar 0.25)`,

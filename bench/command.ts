@@ -24,7 +24,7 @@ function userCpuMs(args: readonly string[]): number {
   return times.sort((a, b) => a - b)[7] ?? Number.NaN;
 }
 
-/** Resident bytes of a process and all below it. */
+/** Resident bytes of a process and its descendants. */
 function treeBytes(pid: number): number {
   let bytes = 0;
   const parents = new Map<number, number>();

@@ -1,8 +1,8 @@
 /**
- * How soon `lab hunt` finds the planted bugs of a lab, in seconds of one CPU. Bar: a median of at
- * most 60 s over those that the scenarios miss. `MUTANTS=rare` for those that at most one scenario
- * finds, `MUTANTS=a,b` for some by name, `LAB=kv-raft` for another lab, `LIMIT=20` to give up
- * sooner, `HUNTS=H1` for some hunts, `SEED=1000` to begin elsewhere.
+ * How soon `lab hunt` finds the planted bugs of a lab, in seconds of one CPU. Target: a median of
+ * at most 60 s over those that the scenarios miss. `MUTANTS=rare` for those that at most one
+ * scenario finds, `MUTANTS=a,b` for some by name, `LAB=kv-raft` for another lab, `LIMIT=20` to give
+ * up sooner, `HUNTS=H1` for some hunts, `SEED=1000` to begin elsewhere.
  */
 
 import { readFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ for (const { name, edit } of selected) {
   session.close();
 }
 
-/** With the seeds of `lab test`, as the kill matrix says. It cuts long names short. */
+/** Reads the kill matrix, which uses the seeds of `lab test` and truncates long names. */
 function countKillingScenarios(mutant: string): number {
   const table = readFileSync(`solutions/${LAB}/kill-matrix.txt`, 'utf8');
   for (const [, name = '', cut, marks = ''] of table.matchAll(/^([\w-]+)(…?) +([●○·?]+)/gm))

@@ -14,7 +14,7 @@ import { buildRunPage } from '../grader/viewer/run/page.ts';
 
 const EVENTS = 20_000;
 const RUNS = 5;
-const BAR_MS = 1000;
+const TARGET_MS = 1000;
 
 /** Heartbeats of a leader of five, with their replies. */
 function traceOf(count: number): TraceRecord[] {
@@ -33,7 +33,7 @@ function traceOf(count: number): TraceRecord[] {
   return trace;
 }
 
-/** Median over some openings, each in a new profile. */
+/** The median of several page loads, each in a new profile. */
 async function openMs(browser: Browser, folder: string, page: string): Promise<number> {
   const file = join(folder, 'page.html');
   writeFileSync(file, page);
@@ -74,7 +74,7 @@ async function main(): Promise<void> {
     const full = await openMs(browser, folder, page);
     console.log(`blank page          ${blank.toFixed(0)} ms`);
     console.log(
-      `${EVENTS} events       ${full.toFixed(0)} ms, ${(full / blank).toFixed(1)} × a blank page   (bar ${BAR_MS} ms)`,
+      `${EVENTS} events       ${full.toFixed(0)} ms, ${(full / blank).toFixed(1)} × a blank page   (bar ${TARGET_MS} ms)`,
     );
     console.log(`size of the page    ${(page.length / 1e6).toFixed(1)} MB`);
   } finally {

@@ -11,7 +11,7 @@ import { openSession } from '../grader/runners/simulation/open.ts';
 import { ALL_SHARDS, keyIn, shardWorkload } from '../labs/sharded-kv/checks/workload.ts';
 import lab from '../labs/sharded-kv/lab.ts';
 
-const BAR = 1.5;
+const TARGET_RATIO = 1.5;
 const VIRTUAL_MS = 3000;
 const LETTERS = [...'abdefghijlmnopqrstu'];
 
@@ -97,9 +97,9 @@ for (const groups of [0, 1, 3, 6, 9, 14, 19]) {
 const ratio = (of: (cost: Cost, nodes: number) => number) =>
   (of(costs.get(60) as Cost, 60) / of(costs.get(12) as Cost, 12)).toFixed(2);
 console.log(
-  `60 nodes to 12: events per node  ${ratio(({ events }, n) => events / n)} ×   (bar ${BAR})`,
+  `60 nodes to 12: events per node  ${ratio(({ events }, n) => events / n)} ×   (bar ${TARGET_RATIO})`,
 );
 console.log(
-  `                CPU per event    ${ratio((c) => c.cpuMs / c.events)} ×   (bar ${BAR})`,
+  `                CPU per event    ${ratio((c) => c.cpuMs / c.events)} ×   (bar ${TARGET_RATIO})`,
 );
 session.close();

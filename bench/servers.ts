@@ -8,7 +8,7 @@ import { openBackend } from '../grader/servers/backend.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../grader/servers/systems.ts';
 
 const ROUNDS = 5;
-const BARS_MS: Record<SystemName, number> = {
+const TARGETS_MS: Record<SystemName, number> = {
   postgres: 2000,
   patroni: 15_000,
   etcd: 1500,
@@ -37,16 +37,16 @@ for (const name of SYSTEM_NAMES) {
   // The first cluster builds the template, which is not measured.
   await (await system.create(backend, spec)).destroy();
   const readyMs: number[] = [];
-  const goneMs: number[] = [];
+  const teardownMs: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     const startMs = performance.now();
     const cluster = await system.create(backend, spec);
     readyMs.push(performance.now() - startMs);
     const endMs = performance.now();
     await cluster.destroy();
-    goneMs.push(performance.now() - endMs);
+    teardownMs.push(performance.now() - endMs);
   }
-  print(name, median(readyMs).toFixed(0), BARS_MS[name], median(goneMs).toFixed(0));
-  if (median(readyMs) > BARS_MS[name]) process.exitCode = 1;
+  print(name, median(readyMs).toFixed(0), TARGETS_MS[name], median(teardownMs).toFixed(0));
+  if (median(readyMs) > TARGETS_MS[name]) process.exitCode = 1;
 }
 process.exit();

@@ -1,8 +1,8 @@
 /**
  * How small failures become: the first failing seed of each Raft mutant in each random scenario
  * that finds it, shrunk with the default budget. What counts is what a client sees: the operations
- * and faults that are left. Bar: a median of at most 20. `LAB=kv-raft` for another lab, `EVERY=5`
- * for every fifth mutant, `VERBOSE=1` to print each run.
+ * and faults that are left. Target: a median of at most 20. `LAB=kv-raft` for another lab,
+ * `EVERY=5` for every fifth mutant, `VERBOSE=1` to print each run.
  */
 
 import { syllabus } from '../grader/lab/catalog.ts';
@@ -48,12 +48,12 @@ if (process.env.VERBOSE)
       `${name}: ${stepsBefore} → ${stepsAfter}, ${eventsBefore} → ${eventsAfter}; ${cost}`,
     );
   }
-const left = median(found.map(({ shrunk }) => shrunk.stepsAfter));
-const was = median(found.map(({ shrunk }) => shrunk.stepsBefore));
+const medianAfter = median(found.map(({ shrunk }) => shrunk.stepsAfter));
+const medianBefore = median(found.map(({ shrunk }) => shrunk.stepsBefore));
 const events = median(found.map(({ shrunk }) => shrunk.eventsAfter / shrunk.eventsBefore));
 const cpuMs = found.map((f) => f.cpuMs);
 console.log(`${found.length} failing random runs of ${SLUG} mutants, medians:`);
-console.log(`  operations and faults ${was} → ${left} (bar: at most 20)`);
+console.log(`  operations and faults ${medianBefore} → ${medianAfter} (bar: at most 20)`);
 console.log(`  events × ${events.toFixed(2)}`);
 console.log(
   `  ${median(cpuMs).toFixed(0)} ms CPU each, at most ${Math.max(...cpuMs).toFixed(0)} ms`,

@@ -36,13 +36,13 @@ const [busy, steady] = [workload(50), workload(10)];
 await measure(busy, 20);
 const plain = await measure(busy, seeds);
 const traced = await measure(busy, Math.ceil(seeds / 2), true);
-const calm = await measure(steady, seeds);
+const lowLoad = await measure(steady, seeds);
 const k = (n: number) => `${Math.round(n / 1000)} k`;
 const times = (n: number) => `${Math.round(n)} ×`;
 console.log(`events/s/core              ${k(plain.eventsPerS)}   (bar 250 k)`);
 console.log(`events/s/core, traced      ${k(traced.eventsPerS)}   (bar 150 k)`);
 console.log(
-  `faster than real time      ${times(calm.simulatedPerCpu)}   (bar 300) at 10 commands/s`,
+  `faster than real time      ${times(lowLoad.simulatedPerCpu)}   (bar 300) at 10 commands/s`,
 );
 console.log(`                           ${times(plain.simulatedPerCpu)}   at 50 commands/s`);
 const residentMb = Math.round(process.memoryUsage.rss() / 1e6);

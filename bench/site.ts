@@ -15,8 +15,8 @@ import { CHROMIUM, launch, NO_CHROMIUM } from '../grader/testing/chromium.ts';
 import { hostFiles } from '../grader/testing/static-host.ts';
 
 const VISITS = 3;
-const BAR_KB = 300;
-const BAR_MS = 3000;
+const TARGET_KB = 300;
+const TARGET_MS = 3000;
 
 type Site = ReadonlyMap<string, Buffer>;
 
@@ -84,11 +84,11 @@ async function main(): Promise<void> {
   const { untilVerdict = [], all = [] } = visits[0] ?? {};
   const editorAt = untilVerdict.findIndex((path) => path.startsWith('chunks/editor'));
   const rows = {
-    'before the editor loads': `${formatSize(site, untilVerdict.slice(0, editorAt))}   (bar ${BAR_KB} kB)`,
+    'before the editor loads': `${formatSize(site, untilVerdict.slice(0, editorAt))}   (bar ${TARGET_KB} kB)`,
     'first verdict, without the editor': formatSize(site, untilVerdict.toSpliced(editorAt, 1)),
     'first verdict, with the editor': formatSize(site, untilVerdict),
     'with compiler and type checker': formatSize(site, all),
-    'cold load to the first verdict': `${formatTimes(visits.map(({ skeleton }) => skeleton))}   (bar ${BAR_MS} ms)`,
+    'cold load to the first verdict': `${formatTimes(visits.map(({ skeleton }) => skeleton))}   (bar ${TARGET_MS} ms)`,
     'first edit to its verdict': formatTimes(visits.map(({ edit }) => edit)),
   };
   for (const [name, figure] of Object.entries(rows)) console.log(`${name.padEnd(36)}${figure}`);

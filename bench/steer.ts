@@ -12,7 +12,7 @@ import { startSteering } from '../grader/steering/start.ts';
 import { FIGURE_8 } from '../grader/testing/steering.ts';
 import raft from '../labs/raft/lab.ts';
 
-const BAR_MS = 100;
+const TARGET_MS = 100;
 
 const lab = asSimulated(raft);
 const session = await openSession(lab, solutionFolder('raft'));
@@ -36,7 +36,7 @@ async function measure(name: string, script: SteeringScript): Promise<void> {
   timesMs.sort((a, b) => a - b);
   const [median = 0, worst = 0] = [timesMs[timesMs.length >> 1], timesMs.at(-1)];
   console.log(
-    `${name.padEnd(24)}${String(events).padStart(6)} events   median ${median.toFixed(0)} ms, worst ${worst.toFixed(0)} ms   (bar ${BAR_MS} ms)`,
+    `${name.padEnd(24)}${String(events).padStart(6)} events   median ${median.toFixed(0)} ms, worst ${worst.toFixed(0)} ms   (bar ${TARGET_MS} ms)`,
   );
 }
 

@@ -1,6 +1,6 @@
 /**
- * ▲ CPU seconds of `lab tla check` beside those of TLC, on models of real projects that are cut at
- * a depth. Bar: a ratio of at most 0.2 on each. `TLA_PROJECTS` is a folder with checkouts from
+ * ▲ CPU seconds of `lab tla check` beside those of TLC, on models of real projects with a depth
+ * limit. Target: a ratio of at most 0.2 on each. `TLA_PROJECTS` is a folder with checkouts from
  * GitHub, each at `owner/name`; `MODEL` selects models by a pattern.
  *
  *     TLA_PROJECTS=~/src npm run bench -- tla-projects

@@ -1,7 +1,7 @@
 /**
  * ▲ CPU seconds of `lab tla check` beside those of TLC with one worker, on ten models of
- * tlaplus/Examples. Bar: a median ratio of at most 1/6. `TLA2TOOLS_JAR` is a class path with TLC,
- * the community modules and TLAPS.tla.
+ * tlaplus/Examples. Target: a median ratio of at most 1/6. `TLA2TOOLS_JAR` is a class path with
+ * TLC, the community modules and TLAPS.tla.
  *
  *     TLA_EXAMPLES=~/Examples npm run bench -- tla-speed
  */

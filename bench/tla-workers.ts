@@ -1,7 +1,7 @@
 /**
- * ▲ How much sooner `lab tla check` ends with two workers than with one. Bar: 1.7 times. Beside it
- * stands what the machine can give: the gain of two checks at once, each with one worker. It needs
- * two idle cores, and four minutes.
+ * ▲ The speedup of `lab tla check` with two workers over one. Target: 1.7 times. It also prints the
+ * machine's upper bound: the speedup of two concurrent single-worker checks. It needs two idle
+ * cores, and four minutes.
  *
  *     [MODEL='Spec.tla --config Big.cfg'] npm run bench -- tla-workers
  */

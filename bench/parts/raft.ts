@@ -1,4 +1,4 @@
-/** What the simulator is measured with: a Raft that no invariant watches. */
+/** The simulator's benchmark workload: Raft without invariant checks. */
 import type { Scenario, SimulatedLab } from 'faultlab';
 
 export const lab: SimulatedLab = {

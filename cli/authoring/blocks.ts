@@ -17,7 +17,10 @@ export const blocksIn = (page: string) =>
     text: text.trim(),
   }));
 
-/** Returns the page with each block made anew. Quoted files are below `base`. @throws {Error} for an unknown block */
+/**
+ * Returns the page with each block regenerated. Quoted files are below `base`. @throws {Error} for
+ * an unknown block
+ */
 export async function rewriteBlocks(page: string, blocks: Blocks, base: string): Promise<string> {
   const contents = new Map<string, string>();
   for (const { name } of blocksIn(page)) {

@@ -96,7 +96,10 @@ async function mistakesTable(lab: Lab, mutants: readonly Mutant[]): Promise<stri
   return table([isOnServers(lab) ? 'Fails' : 'You see', 'Possible cause', 'Ask yourself'], rows);
 }
 
-/** The message of each mutant in `messages.txt`. A lab of the course has that file, which saves the runs. */
+/**
+ * The message of each mutant in `messages.txt`. Built-in labs have that file, so their mutants need
+ * not be run.
+ */
 function recordedMessages(slug: string): ReadonlyMap<string, string> {
   const file = join(solutionFolder(slug), 'messages.txt');
   const messages = existsSync(file) ? readText(file).split(/^(?=\S+\n✗ )/m) : [];

@@ -19,8 +19,8 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { VERSION } from '../version.ts';
 import { displayPath } from '../workspace/workspace.ts';
-import { listAttention } from './attention.ts';
 import { COURSE_OPTIONS, detailOf } from './options.ts';
+import { printReviewList } from './review-list.ts';
 import { formatRosterSummary, ROSTER_OPTIONS } from './roster.ts';
 
 /** The options that the tables depend on. */
@@ -56,7 +56,7 @@ export function latePolicyOf({ due }: Roster, options: ClassOptions): LatePolicy
   return due === undefined ? undefined : { due, graceHours, percentPerDay, percentMax };
 }
 
-/** Refuses, before anything is graded, what would keep the gradebook from being written. */
+/** Validates the gradebook options before anything is graded. */
 export function checkGradebookOptions(path: string, roster: Roster, options: ClassOptions): void {
   columnChoicesOf(roster, options);
   if (resolve(path) !== resolve(gradebookFile(options.out))) return;
@@ -103,15 +103,18 @@ export function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome): numb
   const graded = marked.filter(({ result }) => result.report !== undefined);
   const counts = `${plural(graded.length, 'submission')} of ${plural(students.length, 'student')}`;
   ui.out(`${counts} graded; grades: ${displayPath(paths.grades)}`);
-  const exitCode = listAttention(ui, marked);
+  const exitCode = printReviewList(ui, marked);
   const unclaimed = roster.location?.type === 'found' ? roster.location.place.unclaimed : [];
-  const strays = unclaimed.filter(({ platform }) => platform !== undefined).map(({ name }) => name);
+  const unmatchedNames = unclaimed
+    .filter(({ platform }) => platform !== undefined)
+    .map(({ name }) => name);
   const summary: SummaryLine[] = [
     ['Page', displayPath(paths.page)],
     ['Gradebook', gradebook ? displayPath(paths.gradebook) : 'not written'],
     ...remarks.map((remark): SummaryLine => ['', remark]),
   ];
-  if (strays.length > 0) summary.unshift(['Nobody’s', `${abbreviateList(strays, 6)} (not graded)`]);
+  if (unmatchedNames.length > 0)
+    summary.unshift(['Nobody’s', `${abbreviateList(unmatchedNames, 6)} (not graded)`]);
   ui.out(...formatRosterSummary(summary));
   return exitCode;
 }

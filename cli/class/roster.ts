@@ -109,9 +109,9 @@ export function requireHandIns(path: string, { students, location }: Roster): vo
       todo: 'name the one that counts with --submissions',
     });
   }
-  const isThere = ({ handIn }: Student) =>
+  const hasSubmission = ({ handIn }: Student) =>
     handIn.type === 'named' ? existsSync(handIn.path) : handIn.type !== 'none';
-  if (students.some(isThere)) return;
+  if (students.some(hasSubmission)) return;
   const first = students[0]?.handIn;
   const found = (location?.type === 'nowhere' ? location.places : []).map(describePlace);
   const lines = [

@@ -8,7 +8,7 @@ import { flattenUsageMessage } from '../../grader/course/missing-points.ts';
 import { exportForTool, type StudentSubmission, TOOLS } from '../../grader/course/similarity.ts';
 import type { HandIn, Student } from '../../grader/course/student.ts';
 import type { Submission } from '../../grader/submission/find.ts';
-import type { MistakenSubmission } from '../../grader/submission/mistakes.ts';
+import type { InvalidSubmission } from '../../grader/submission/mistakes.ts';
 import { entriesIn } from '../../grader/submission/read.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import { ZipError } from '../../grader/submission/zip.ts';
@@ -17,14 +17,14 @@ import type { Ui } from '../terminal/ui.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { submissionsIn } from './submissions.ts';
 
-type FoundSubmission = Submission | MistakenSubmission;
+type FoundSubmission = Submission | InvalidSubmission;
 
 const absent = (why = ''): GradingFailure => ({
   cause: 'absent',
   trouble: `nothing was handed in${why}`,
 });
-/** A failure that only the instructor can settle. The student has no mark until then. */
-const unsettled = (trouble: string): GradingFailure => ({ cause: 'submission', trouble });
+/** A failure that only the instructor can resolve. The student has no mark until then. */
+const needsReview = (trouble: string): GradingFailure => ({ cause: 'submission', trouble });
 
 /** Returns a student's submissions, or why there are none. An exception is the grader's fault. */
 export async function findStudentSubmissions(
@@ -46,24 +46,24 @@ export async function findStudentSubmissions(
     }
     const { kind, lab, isStandIn, mistake } = found;
     if (kind === 'twice')
-      return unsettled(`${mistake.text}; name the one that counts in a column dir`);
+      return needsReview(`${mistake.text}; name the one that counts in a column dir`);
     if (isStandIn && kind === 'not-begun') return absent(`: ${mistake.text}`);
-    if (isStandIn) return unsettled(`${mistake.text}; with --lab, that earns 0 points`);
+    if (isStandIn) return needsReview(`${mistake.text}; with --lab, that earns 0 points`);
     return [{ lab, mistake, notes }];
   } catch (error) {
-    if (error instanceof UsageError) return unsettled(error.message);
+    if (error instanceof UsageError) return needsReview(error.message);
     throw error;
   }
 }
 
 async function gather(handIn: HandIn, scratch: string): Promise<GatheredHandIn | GradingFailure> {
   if (handIn.type === 'none') return absent();
-  if (handIn.type === 'unclear') return unsettled(`${handIn.why}; add a column dir`);
+  if (handIn.type === 'unclear') return needsReview(`${handIn.why}; add a column dir`);
   if (handIn.type === 'named') {
     const { path } = handIn;
     if (downloadAt(path)) return { folder: path, notes: [] };
     const state = existsSync(path) ? 'a file' : 'missing';
-    return unsettled(`the roster names the folder ${displayPath(path)}, which is ${state}`);
+    return needsReview(`the roster names the folder ${displayPath(path)}, which is ${state}`);
   }
   try {
     return await gatherHandIn(handIn, scratch);
@@ -71,7 +71,7 @@ async function gather(handIn: HandIn, scratch: string): Promise<GatheredHandIn |
     if (!(error instanceof ZipError)) throw error;
     // The platform wrote this zip file, so the student may have done nothing wrong.
     const what = `the hand-in cannot be taken from ${basename(error.file)}, as it ${error.message}`;
-    return unsettled(`${what}; download or unpack it again`);
+    return needsReview(`${what}; download or unpack it again`);
   }
 }
 

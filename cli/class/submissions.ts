@@ -7,7 +7,11 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import type { BuildProblem } from '../../grader/results/report.ts';
 import { sanitizeLine, sanitizeProblem } from '../../grader/results/sanitize.ts';
 import type { Submission } from '../../grader/submission/find.ts';
-import { describeMistake, guessLab, type Mistake } from '../../grader/submission/mistakes.ts';
+import {
+  describeMistake,
+  guessLab,
+  type SubmissionMistake,
+} from '../../grader/submission/mistakes.ts';
 import { openSubmissions } from '../../grader/submission/open.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab } from '../workspace/select.ts';
@@ -17,9 +21,11 @@ export type HandInContents =
   | { readonly type: 'submissions'; readonly submissions: readonly Submission[] }
   | {
       readonly type: 'mistake';
-      readonly kind: Mistake['type'] | 'not-begun';
+      readonly kind: SubmissionMistake['type'] | 'not-begun';
       readonly lab: Lab;
-      /** Whether `lab` is only the first of the course, as nothing tells which one was meant. */
+      /**
+       * Whether `lab` is a fallback (the first of the course), because the intended lab is unknown.
+       */
       readonly isStandIn: boolean;
       readonly mistake: BuildProblem;
     };
@@ -48,10 +54,10 @@ export async function submissionsIn(
     const what = `${location} could belong to several labs: ${search.labs.join(', ')}`;
     throw new UsageError({ what, todo: `say which with --lab, such as --lab ${search.labs[0]}` });
   }
-  const meant = wanted ?? guessLab(search, labs);
-  const lab = meant ?? labs[0];
+  const intendedLab = wanted ?? guessLab(search, labs);
+  const lab = intendedLab ?? labs[0];
   if (lab === undefined) throw new UsageError({ what: 'this course has no lab', todo: 'lab list' });
-  const context = { lab, isStandIn: meant === undefined };
+  const context = { lab, isStandIn: intendedLab === undefined };
   const mistake = sanitizeProblem(describeMistake(search, context));
   const kind = search.type === 'none' && search.isWorkspace ? 'not-begun' : search.type;
   return { type: 'mistake', kind, ...context, mistake };

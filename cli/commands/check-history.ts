@@ -20,7 +20,7 @@ export const command = defineCommand({
   },
   options: CHECK_HISTORY_OPTIONS,
   async run(ui, { files, ...options }) {
-    requireUsable(files, options.html);
+    validateArguments(files, options.html);
     const [file, ...others] = files;
     if (file !== undefined && others.length === 0) {
       const result = await checkInWorker(file, options);
@@ -43,7 +43,7 @@ export const command = defineCommand({
   },
 });
 
-function requireUsable(files: readonly string[], html: string | undefined): void {
+function validateArguments(files: readonly string[], html: string | undefined): void {
   if (files.filter((file) => file === STANDARD_INPUT).length > 1)
     throw new UsageError({ what: 'standard input can be read only once', todo: 'give - once' });
   if (html === undefined) return;
@@ -51,7 +51,7 @@ function requireUsable(files: readonly string[], html: string | undefined): void
     const what = `--html draws one history, and ${files.length} files were given`;
     throw new UsageError({ what, todo: 'run the command for each' });
   }
-  // A forgotten value would make the name of a history the name of the page.
+  // If the value of --html is forgotten, a history file would be taken as the output path.
   if (!/\.html?$/i.test(html) || files.some((file) => resolve(file) === resolve(html))) {
     const what = `--html would write the page to ${JSON.stringify(html)}`;
     throw new UsageError({

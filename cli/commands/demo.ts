@@ -44,8 +44,8 @@ export const command = defineCommand({
       });
       return report.parts[0]?.scenarios[0];
     };
-    const [broken, mended] = await Promise.all([gradeScenario(mutant.edit), gradeScenario([])]);
-    if (broken?.firstBad === undefined || mended?.verdict !== 'passed') {
+    const [broken, fixed] = await Promise.all([gradeScenario(mutant.edit), gradeScenario([])]);
+    if (broken?.firstBad === undefined || fixed?.verdict !== 'passed') {
       ui.out(
         `${mutant.killedBy} does not tell ${mutant.name} from the solution: a fault in the grader.`,
       );
@@ -59,10 +59,10 @@ export const command = defineCommand({
     };
     const brokenRun = await replay({ ...run, edits: mutant.edit });
     await showBug(ui, { lab, mutant, result: broken, run: brokenRun });
-    showMended(ui, { lab, result: mended, run: await replay(run), brokenRun });
+    showFix(ui, { lab, result: fixed, run: await replay(run), brokenRun });
     const why = `write it yourself (${formatHours(lab.hours)})`;
     ui.out('', ...nextStepLines([{ args: `start ${slug}`, why }], ui));
-    // A replay must be the very run that the grading found.
+    // A replay must be exactly the run that the grading found.
     return brokenRun.result.traceHash === (broken.shrunk ?? broken.firstBad).traceHash ? 0 : 3;
   },
 });
@@ -111,7 +111,7 @@ async function showBug(ui: Ui, { lab, mutant, result, run }: Stage & { mutant: M
   ui.out(...detailLines('As a page', displayPath(file), style));
 }
 
-function showMended(ui: Ui, { result, run, brokenRun }: Stage & { brokenRun: Replay }): void {
+function showFix(ui: Ui, { result, run, brokenRun }: Stage & { brokenRun: Replay }): void {
   // The scenario goes on with other cases, so the diagram ends when the call of the broken run does.
   const { virtualMs } = brokenRun.result;
   const end = run.trace.findIndex(({ kind, atMs }) => kind === 'return' && atMs >= virtualMs);

@@ -121,7 +121,7 @@ export const command = defineCommand({
   },
 });
 
-/** Returns false if Go is missing, and one of these labs, or else of all, was begun in it. */
+/** Returns false if Go is missing and a lab in `named` (by default, any lab) was started in Go. */
 async function checkGo(ui: Ui, named: readonly Lab[]): Promise<boolean> {
   if (!(named.length > 0 ? named : course).some((lab) => languagesOf(lab).includes('go')))
     return true;

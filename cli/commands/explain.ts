@@ -22,7 +22,7 @@ import {
   questionLines,
   readAnswerFile,
   readAnswers,
-  saveTry,
+  saveAttempt,
 } from '../explain/answers.ts';
 import { showEvents } from '../explain/events.ts';
 import { readOrCreateWriteUp, showWriteUp } from '../explain/write-up.ts';
@@ -199,7 +199,7 @@ function answerAll(
   const parsed = answerArgs.map((text) => parseAnswer(text, quiz.sheet.questions));
   let answers = storedAnswers;
   for (const { question, answer } of parsed) {
-    answers = saveTry(quiz.folder, quiz.lab.slug, question, answer);
+    answers = saveAttempt(quiz.folder, quiz.lab.slug, question, answer);
     printResult(ui, quiz, answers, question);
   }
   ui.out('');
@@ -228,7 +228,7 @@ async function askAll(ui: Ui, quiz: Quiz, storedAnswers: AnswersFile): Promise<n
       ui.out('');
       continue;
     }
-    answers = saveTry(quiz.folder, quiz.lab.slug, question, answer);
+    answers = saveAttempt(quiz.folder, quiz.lab.slug, question, answer);
     printResult(ui, quiz, answers, question);
     ui.out('');
   }

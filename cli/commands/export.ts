@@ -15,7 +15,7 @@ import { writeAtomically } from '../../grader/os/files.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { entryLines } from '../terminal/ui.ts';
-import { loadLabsToHandOut } from '../workspace/hand-out.ts';
+import { loadLabsToExport } from '../workspace/export-labs.ts';
 import { requireInstructorCopy, requireSolution } from '../workspace/root.ts';
 import { findLab, splitList } from '../workspace/select.ts';
 import { displayPath, newBackupFolder } from '../workspace/workspace.ts';
@@ -49,7 +49,7 @@ export const command = defineCommand({
     const audience = earlier?.audience ?? (forGrading ? 'grader' : 'students');
     const named = splitList(options.labs);
     const isAll = options.labs === undefined && earlier === undefined;
-    const labs = await loadLabsToHandOut(
+    const labs = await loadLabsToExport(
       isAll ? course.map(({ slug }) => slug) : [...(earlier?.labs ?? []), ...named],
     );
     const slugs = labs.map(({ slug }) => slug);

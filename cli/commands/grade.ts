@@ -11,10 +11,10 @@ import type { Isolation } from '../../grader/os/isolation.ts';
 import { givenFile } from '../../grader/os/paths.ts';
 import { type Detail, withDetail } from '../../grader/report/detail.ts';
 import {
+  buildFailureLines,
   MissingMetadataError,
   type ReportFormat,
   type ReportMetadata,
-  unbuiltLines,
   withNotes,
 } from '../../grader/report/formats/format.ts';
 import { annotations, withCommandsStopped } from '../../grader/report/formats/github.ts';
@@ -24,7 +24,7 @@ import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { withSubmissionCopy } from '../../grader/submission/copy.ts';
 import type { Submission } from '../../grader/submission/find.ts';
-import type { MistakenSubmission } from '../../grader/submission/mistakes.ts';
+import type { InvalidSubmission } from '../../grader/submission/mistakes.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import {
   COURSE_OPTIONS,
@@ -85,7 +85,7 @@ export const command = defineCommand({
 });
 
 /** A submission, or a student's mistake that is reported in its place. */
-type Gradable = (Submission | MistakenSubmission) & {
+type Gradable = (Submission | InvalidSubmission) & {
   /** The folder for headings and annotations; missing if it is inside a zip file. */
   readonly shownFolder?: string;
 };
@@ -117,7 +117,7 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
   const code = exitCodeOf({ verdict: worstOf(reports.map((report) => report.verdict)) });
   if (code !== 1) return code;
   if (targets.some(({ format }) => format.needsExitCodeZero)) return 0;
-  // Scripts tell a path without a submission from a failed scenario by the code for wrong usage.
+  // Exit code 2 lets scripts distinguish a missing submission from a failed scenario.
   return submissions.some((submission) => 'mistake' in submission) ? 2 : 1;
 }
 
@@ -138,7 +138,7 @@ async function gradablesIn(
 }
 
 async function showReport(ui: Ui, lab: Lab, report: Report): Promise<void> {
-  if (report.problems.length > 0) ui.out(...unbuiltLines(report, ui.style));
+  if (report.problems.length > 0) ui.out(...buildFailureLines(report, ui.style));
   else showOutcome(ui, report, { legend: await legendOf(lab) });
   ui.out(...(report.notes ?? []).flatMap((note) => wrap(note, 80)));
 }

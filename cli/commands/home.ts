@@ -15,7 +15,7 @@ export const command = defineCommand({
     const state = readState(root);
     const started = course.filter(({ slug }) => existsSync(workFolder(root, slug)));
     const lab = await (started.find(({ slug }) => slug === state.last) ?? started.at(-1))?.load();
-    const place =
+    const progressLine =
       lab === undefined
         ? 'You have not started a lab yet.'
         : `You are at ${lab.slug}, with ${pointsEarned(state.labs[lab.slug])}/${pointsOf(lab)} points: ${lab.title}`;
@@ -24,7 +24,7 @@ export const command = defineCommand({
     ui.out(
       ui.style.colours.bold('Faultlab: build distributed systems, and watch them break'),
       '',
-      ...wrap(place, 80),
+      ...wrap(progressLine, 80),
       ...nextStepLines(await nextStepAfter(root, lab), ui),
       '',
       ...(trackLines.length > 0

@@ -93,7 +93,7 @@ function addIgnored(root: string): boolean {
   return missing.length > 0;
 }
 
-/** Brings along what was done in a checkout, unless the workspace has a state of its own. */
+/** Copies work and progress from a checkout, unless the workspace already has a state file. */
 function copyWork(checkout: string, root: string): boolean {
   if (!existsSync(join(checkout, 'work')) || existsSync(stateFile(root))) return false;
   const keep = { recursive: true, force: false };

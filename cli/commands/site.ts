@@ -10,7 +10,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import { entryLines } from '../terminal/ui.ts';
-import { loadLabsToHandOut } from '../workspace/hand-out.ts';
+import { loadLabsToExport } from '../workspace/export-labs.ts';
 import { requireInstructorCopy } from '../workspace/root.ts';
 import { splitList } from '../workspace/select.ts';
 import { displayPath, findWorkspace } from '../workspace/workspace.ts';
@@ -26,9 +26,7 @@ export const command = defineCommand({
     requireInstructorCopy('lab site');
     requireSiteFolder(folder);
     const all = course.map(({ slug }) => slug);
-    const labs = await loadLabsToHandOut(
-      options.labs === undefined ? all : splitList(options.labs),
-    );
+    const labs = await loadLabsToExport(options.labs === undefined ? all : splitList(options.labs));
     requirePackages();
     createFolder(folder);
 

@@ -103,10 +103,11 @@ export const command = defineCommand({
     const [first = entryIn(language ?? 'typescript', lab), ...others] = new Set(
       todos.map(({ file }) => file),
     );
-    const notBegun = prerequisitesOf(lab).filter(
+    const unstartedLabs = prerequisitesOf(lab).filter(
       (other) => !lab.uses?.includes(other) && !existsSync(workFolder(root, other)),
     );
-    if (notBegun.length > 0) ui.out(...entryLines('first', `${notBegun.join(', ')} (recommended)`));
+    if (unstartedLabs.length > 0)
+      ui.out(...entryLines('first', `${unstartedLabs.join(', ')} (recommended)`));
     ui.out(
       `  read     ${displayPath(handoutFile(slug))}`,
       `  edit     ${displayPath(join(folder, first))}`,

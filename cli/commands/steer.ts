@@ -42,7 +42,7 @@ export const command = defineCommand({
   async run(ui, { lab: slug, scenario, terminal, from, whole, port, open, ...options }) {
     const root = findWorkspace();
     const lab = await steerableLab(labOrLast(root, slug).slug);
-    requireFittingOptions(scenario, { ...options, from, whole });
+    rejectInapplicableOptions(scenario, { ...options, from, whole });
     const choice: StartChoice = {
       ...options,
       lab: lab.slug,
@@ -88,12 +88,12 @@ export const command = defineCommand({
 });
 
 /** Some options describe an empty cluster, and others the run of a scenario. */
-function requireFittingOptions(
+function rejectInapplicableOptions(
   scenario: string | undefined,
   options: Readonly<Record<string, unknown>>,
 ): void {
-  const unfit = scenario === undefined ? ['from', 'whole'] : ['part', 'nodes'];
-  const name = unfit.find((each) => options[each] !== undefined);
+  const inapplicable = scenario === undefined ? ['from', 'whole'] : ['part', 'nodes'];
+  const name = inapplicable.find((each) => options[each] !== undefined);
   if (name === undefined) return;
   throw new UsageError(
     scenario === undefined

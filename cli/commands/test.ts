@@ -10,7 +10,7 @@ import { JOBS, JSON_REPORT, SEEDS, WITH_REFERENCE } from '../options.ts';
 import { savedSchedule } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { renewTypeSettings } from '../workspace/editor.ts';
+import { refreshTypeSettings } from '../workspace/editor.ts';
 import { PROGRAM, programFlag, programOptions } from '../workspace/language.ts';
 import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
@@ -58,7 +58,7 @@ export const command = defineCommand({
         ? { submission: startedFolder(root, courseLab) }
         : programOptions(courseLab, program);
     const { lab, ownScenarios } = await addOwnScenarios(root, courseLab);
-    renewTypeSettings(root);
+    refreshTypeSettings(root);
     const wanted = [isScenario && slug, ...which, options.scenario].filter(Boolean).join(',');
     const only = selectScenarios(lab, { ...options, ...(wanted ? { scenario: wanted } : {}) });
     const conflicting = [

@@ -30,8 +30,8 @@ export function readAnswers(folder: string, lab: string): AnswersFile {
   return answers;
 }
 
-/** Appends one try to the file under its lock, and returns all answers. */
-export function saveTry(
+/** Appends one attempt to the file under its lock, and returns all answers. */
+export function saveAttempt(
   folder: string,
   lab: string,
   question: Question,

@@ -1,6 +1,6 @@
 /**
  * One run of `lab test`, alone or in watch mode: grades the student's work, records the outcome, and
- * prints it with what needs attention last, where the eye is.
+ * prints it. What needs attention comes last, so that it stays on screen.
  */
 import { runBenchmark } from '../../grader/grading/benchmark.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
@@ -29,7 +29,7 @@ export interface TestRequest {
   readonly output: 'short' | 'verbose' | 'json';
 }
 
-/** Types are checked beside the grading. A slow compiler must not hold up the result. */
+/** Types are checked in parallel with grading. A slow compiler must not hold up the result. */
 export const TYPE_CHECK_WAIT_MS = 1500;
 /** `--verbose` shows only so many failures in full, because later ones are often the same bug. */
 const VERBOSE_FAILURES_MAX = 3;
@@ -40,7 +40,7 @@ const FOOTER_ROWS = 3;
 /** Rejects if `options.signal` aborts. */
 export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   const { root, lab, options, output } = request;
-  // A program is not the work in the workspace, so it leaves the progress as it is.
+  // `--program` does not run the workspace's code, so it records no progress.
   const isOwnWork = options.program === undefined;
   const typeCheck = new AbortController();
   const types =
@@ -60,7 +60,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
     else
       showOutcome(ui, report, { failuresMax: VERBOSE_FAILURES_MAX, legend: await legendOf(lab) });
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
-      await showFigures(ui, request);
+      await showBenchmark(ui, request);
     showTypeErrors(ui, report, typeErrors ?? [], displayPath(options.submission));
     return report;
   } finally {
@@ -100,7 +100,7 @@ async function showShortOutcome(ui: Ui, request: TestRequest, report: Report): P
   );
 }
 
-async function showFigures(ui: Ui, { lab, options }: TestRequest): Promise<void> {
+async function showBenchmark(ui: Ui, { lab, options }: TestRequest): Promise<void> {
   const benchmark = isSimulated(lab) ? lab.benchmark : undefined;
   if (benchmark === undefined) return;
   const { submission, uses, program } = options;

@@ -20,7 +20,7 @@ const DEBOUNCE_MS = 40;
 /** What a key does with the failing scenario, by the word that the footer shows: `hint`. */
 export type ScenarioActions = Readonly<Record<string, (scenario: string) => Promise<unknown>>>;
 
-/** `request.lab` is the lab of the course: the student's scenarios are read anew for each run. */
+/** `request.lab` is the lab of the course: the student's scenarios are reloaded for each run. */
 export async function watch(
   ui: Ui,
   request: TestRequest,
@@ -125,7 +125,7 @@ class WatchSession {
     this.#ui.out('');
     task(controller.signal)
       .catch((error) => {
-        // A mistake in my.scenarios.ts is mended by the next save.
+        // A mistake in my.scenarios.ts can be fixed by the next save.
         if (error instanceof UsageError || error instanceof LabLoadError)
           this.#ui.out(error.message);
         else if (!controller.signal.aborted) throw error;

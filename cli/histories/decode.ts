@@ -39,8 +39,8 @@ interface Decoder {
 }
 
 /**
- * Decodes UTF-8, up to the first bytes that are none. Any code page will do for the rest, as
- * verdicts only compare strings.
+ * Decodes UTF-8, up to the first invalid sequence. Any code page will do for the rest, as verdicts
+ * only compare strings.
  */
 function utf8OrCodePage(): Decoder {
   let isCodePage = false;

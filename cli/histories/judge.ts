@@ -21,7 +21,7 @@ import {
   nameOf,
   undecidedOutput,
 } from './request.ts';
-import { reportTransactions, withinEvidence } from './transactions.ts';
+import { reportTransactions, restrictToProvableLevels } from './transactions.ts';
 
 const VERDICT_MARKS = { ok: '✓', violated: '✗', undecided: '?' } as const;
 
@@ -80,7 +80,9 @@ async function judge(
   return { ...output, page: await buildHistoryPage({ title, question, judgement, annotations }) };
 }
 
-/** Returns nothing that holds on to the raw operations, which take as much memory as the others. */
+/**
+ * The result does not retain the raw operations, which take as much memory as the converted ones.
+ */
 async function read(file: string, given: Claim, onProgress: OnProgress) {
   const reader = new HistoryReader(isTransactionClaim(given) ? transactionCompactor() : undefined);
   await readInto(reader, file, onProgress);
@@ -90,7 +92,7 @@ async function read(file: string, given: Claim, onProgress: OnProgress) {
     throw new HistoryError(1, what, 'give a history with at least one');
   }
   const { claim, limitation } = isTransactionClaim(given)
-    ? withinEvidence(given, operations)
+    ? restrictToProvableLevels(given, operations)
     : { claim: given, limitation: undefined };
   const progress = { onProgress: percentReporter(onProgress) };
   const question = questionOfFile(operations, { ...claim, showTime, ...progress }, reader);

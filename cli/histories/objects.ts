@@ -3,7 +3,7 @@ import { isOneOf, MODELS_WITH_INITIAL } from '../../grader/checkers/claim.ts';
 import type { Recording } from '../../grader/checkers/formats/recording.ts';
 import { type Operation, precedes } from '../../grader/checkers/history.ts';
 import type { Evidence, Judgement } from '../../grader/checkers/judgement.ts';
-import type { Question } from '../../grader/checkers/question.ts';
+import type { CheckRequest } from '../../grader/checkers/question.ts';
 import type { CheckHistoryOptions, HistoryReport } from './request.ts';
 
 const LIMIT_ADVICE = {
@@ -15,7 +15,7 @@ const LIMIT_ADVICE = {
 const JSON_VERDICTS = { ok: 'ok', violated: 'illegal', undecided: 'undecided' };
 
 export function reportObjects(
-  question: Question,
+  question: CheckRequest,
   { verdict, grounds }: Judgement<Evidence>,
   options: CheckHistoryOptions & Pick<Recording, 'times'>,
 ): HistoryReport {
@@ -49,8 +49,8 @@ export function reportObjects(
   };
 }
 
-/** A value that nobody wrote may be the first one, unless a write had replaced that. */
-function suggestInitial(question: Question, read: Operation): string[] {
+/** A value that nobody wrote may be the initial value, unless a write had already replaced it. */
+function suggestInitial(question: CheckRequest, read: Operation): string[] {
   if (question.type !== 'objects') return [];
   const { model } = question.claim;
   const isReplaced = question.history.some(

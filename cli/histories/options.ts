@@ -1,4 +1,7 @@
-/** Validates the options of `lab check-history` before a file is read, and makes a claim of them. */
+/**
+ * Validates the options of `lab check-history` before a file is read, and converts them to a
+ * `Claim`.
+ */
 import {
   type Claim,
   isOneOf,
@@ -45,7 +48,9 @@ export async function claimOf(options: CheckHistoryOptions): Promise<Claim> {
     throw new UsageError({ what, todo: 'leave it out, or give that model' });
   }
   const consistency = levelOf(options);
-  const model = isPath(name) ? await (await import('./own-model.ts')).loadOwnModel(name) : name;
+  const model = isPath(name)
+    ? await (await import('./custom-model.ts')).loadCustomModel(name)
+    : name;
   const given = {
     initial: initial === undefined ? undefined : parseInitial(initial),
     allowNegative: allowNegative || undefined,

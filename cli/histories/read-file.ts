@@ -18,7 +18,8 @@ export async function readInto(
   file: string,
   onProgress: (text: string) => void,
 ): Promise<void> {
-  for await (const text of decodeHistory(unpacked(chunksOf(file, onProgress)))) reader.push(text);
+  for await (const text of decodeHistory(decompressed(chunksOf(file, onProgress))))
+    reader.push(text);
 }
 
 async function* chunksOf(file: string, onProgress: (text: string) => void): AsyncGenerator<Buffer> {
@@ -45,7 +46,7 @@ async function* chunksOf(file: string, onProgress: (text: string) => void): Asyn
   }
 }
 
-/** Node makes a piped standard input non-blocking, so an empty pipe is an error to wait out. */
+/** Node makes a piped standard input non-blocking, so an empty pipe gives EAGAIN and is retried. */
 async function next(descriptor: number): Promise<Buffer> {
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   for (;;) {
@@ -61,7 +62,7 @@ async function next(descriptor: number): Promise<Buffer> {
   }
 }
 
-async function* unpacked(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
+async function* decompressed(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
   const { value: first, done } = await chunks.next();
   if (done) return;
   async function* all() {

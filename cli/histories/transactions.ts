@@ -2,7 +2,7 @@
 import { TRANSACTION_LEVELS, type TransactionClaim } from '../../grader/checkers/claim.ts';
 import type { RawOperation } from '../../grader/checkers/formats/recording.ts';
 import type { Evidence, Judgement, TransactionEvidence } from '../../grader/checkers/judgement.ts';
-import type { Question } from '../../grader/checkers/question.ts';
+import type { CheckRequest } from '../../grader/checkers/question.ts';
 import type { TransactionHistory } from '../../grader/checkers/transactions/check.ts';
 import { anomaliesForbiddenBy, type Level } from '../../grader/checkers/transactions/levels.ts';
 import { isWeak, type WeakModel } from '../../grader/checkers/weak/models.ts';
@@ -15,7 +15,7 @@ import type { HistoryReport } from './request.ts';
  * Restricts a claim to the levels that the file has enough information for. By default it is the
  * strongest of these. `limitation` says why there are no stronger ones. @throws {UsageError}
  */
-export function withinEvidence(claim: TransactionClaim, raw: readonly RawOperation[]) {
+export function restrictToProvableLevels(claim: TransactionClaim, raw: readonly RawOperation[]) {
   const { levels, why } = supportedLevels(raw);
   const { consistency = levels[0]! } = claim;
   if (!levels.includes(consistency)) {
@@ -26,7 +26,7 @@ export function withinEvidence(claim: TransactionClaim, raw: readonly RawOperati
 }
 
 export function reportTransactions(
-  { history, claim }: Extract<Question, { type: 'transactions' }>,
+  { history, claim }: Extract<CheckRequest, { type: 'transactions' }>,
   { verdict, summary, grounds }: Judgement<Evidence>,
 ): HistoryReport {
   const hasSuccess = history.some(({ outcome }) => outcome === 'ok');

@@ -11,7 +11,7 @@ import { beginLab } from '../workspace/begin.ts';
 import { findLab } from '../workspace/select.ts';
 import { bodyOf } from './body.ts';
 import { liveClusters } from './clusters.ts';
-import { followTrack, progressOf, readHint } from './progress.ts';
+import { followTrack, markHintRead, progressOf } from './progress.ts';
 import { Quizzes } from './questions.ts';
 import { replayInWorker } from './replays.ts';
 import { watchSaves } from './saves.ts';
@@ -32,7 +32,7 @@ export function createApi(ui: Ui, root: string): Hono {
   const quizzes = new Quizzes(root);
   const labOf = (c: Context) => findLab(c.req.param('lab') ?? '').load();
   api.use(bodyLimit({ maxSize: BODY_BYTES_MAX, onError: rejectLargeBody }));
-  api.onError((error, c) => c.text(describeError(ui, error), isUsersError(error) ? 400 : 500));
+  api.onError((error, c) => c.text(describeError(ui, error), isUserError(error) ? 400 : 500));
 
   api.get('/command', (c) => c.json(ui.command));
   api.get('/progress', (c) => c.json(progressOf(root)));
@@ -46,7 +46,7 @@ export function createApi(ui: Ui, root: string): Hono {
     return c.json(null);
   });
   api.post('/labs/:lab/hints', async (c) => {
-    readHint(root, await labOf(c), await bodyOf(c, HINT));
+    markHintRead(root, await labOf(c), await bodyOf(c, HINT));
     return c.json(null);
   });
   api.post('/labs/:lab/replay', async (c) => {
@@ -105,12 +105,12 @@ function rejectLargeBody(): never {
 const whenAborted = (signal: AbortSignal) =>
   signal.aborted || new Promise((resolve) => signal.addEventListener('abort', resolve));
 
-const isUsersError = (error: unknown): error is Error =>
+const isUserError = (error: unknown): error is Error =>
   error instanceof UsageError || error instanceof LabLoadError;
 
 /** A fault of the grader goes to the terminal with its stack, and the server goes on. */
 function describeError(ui: Ui, error: unknown): string {
-  if (isUsersError(error)) return error.message;
+  if (isUserError(error)) return error.message;
   ui.err(`lab: ${error instanceof Error ? error.stack : error}`);
   return `The grader or the machine is at fault: ${error}. The terminal has the details.`;
 }

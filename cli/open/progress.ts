@@ -28,7 +28,7 @@ export function followTrack(root: string, name: string | undefined): void {
   });
 }
 
-export function readHint(
+export function markHintRead(
   root: string,
   lab: Lab,
   { key, stage }: { key: string; stage: number },

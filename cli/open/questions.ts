@@ -1,10 +1,10 @@
 /** The questions of `lab explain` for the application. Correct answers never leave the server. */
-import type { Attempt, Built, Quiz } from '../../grader/app/backend.ts';
+import type { Attempt, BuildResult, Quiz } from '../../grader/app/backend.ts';
 import { quizOf } from '../../grader/app/quiz.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { answerProblemOf } from '../../grader/questions/question.ts';
 import { hasQuestions, type QuestionSheet } from '../../grader/questions/sheet.ts';
-import { readAnswers, saveTry } from '../explain/answers.ts';
+import { readAnswers, saveAttempt } from '../explain/answers.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { changeState, labState } from '../workspace/state.ts';
 import { startedFolder } from '../workspace/workspace.ts';
@@ -19,7 +19,7 @@ export class Quizzes {
     this.#root = root;
   }
 
-  async ask(lab: Lab, signal: AbortSignal): Promise<Built<Quiz>> {
+  async ask(lab: Lab, signal: AbortSignal): Promise<BuildResult<Quiz>> {
     const { slug } = lab;
     if (!hasQuestions(lab)) throw new UsageError(`${slug} asks no questions`);
     const sheet = await replayInWorker({ type: 'sheet', lab: slug }, signal);
@@ -29,7 +29,7 @@ export class Quizzes {
   }
 
   /** @throws {UsageError} for a malformed answer, or a question that has changed; neither is a try */
-  answer(lab: Lab, { id, fingerprint, answer }: Attempt): Built<Quiz> {
+  answer(lab: Lab, { id, fingerprint, answer }: Attempt): BuildResult<Quiz> {
     const sheet = this.#sheets.get(lab.slug);
     const question = sheet?.questions.find((q) => q.id === id && q.fingerprint === fingerprint);
     if (sheet === undefined || question === undefined)
@@ -37,7 +37,7 @@ export class Quizzes {
     const problem = answerProblemOf(question, answer);
     if (problem !== undefined)
       throw new UsageError(`${JSON.stringify(answer)} does not count as a try: ${problem}.`);
-    saveTry(startedFolder(this.#root, lab), lab.slug, question, answer);
+    saveAttempt(startedFolder(this.#root, lab), lab.slug, question, answer);
     return { kind: 'built', value: this.#quizOf(lab, sheet) };
   }
 

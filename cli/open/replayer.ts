@@ -2,7 +2,7 @@
  * The entry point of the process in which `replays.ts` runs a student's code. It has the server's
  * working directory, and so its workspace.
  */
-import type { Built, RunChoice } from '../../grader/app/backend.ts';
+import type { BuildResult, RunChoice } from '../../grader/app/backend.ts';
 import { playForPage } from '../../grader/app/steering.ts';
 import { explain } from '../../grader/grading/replay.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
@@ -16,7 +16,7 @@ import { type StartChoice, startIn } from '../steering/start.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab, rememberedReferences } from '../workspace/select.ts';
 import { findWorkspace, startedFolder } from '../workspace/workspace.ts';
-import { unlessUnbuilt } from './built.ts';
+import { catchBuildProblems } from './build-result.ts';
 
 export type ReplayJob =
   | {
@@ -33,17 +33,17 @@ export type ReplayJob =
       readonly script: SteeringScript;
     };
 
-/** An error loses its class between processes, so one that is the student's is sent as a result. */
+/** An error loses its class between processes, so user errors are sent as results. */
 export type ReplayResult<Value> =
-  | Built<Value>
+  | BuildResult<Value>
   | { readonly kind: 'refused'; readonly message: string };
 
-const steered = new ProgramCache(findWorkspace());
+const programCache = new ProgramCache(findWorkspace());
 
 async function perform(job: ReplayJob): Promise<unknown> {
-  if (job.type === 'steeringStart') return startIn(findWorkspace(), steered, job.choice);
+  if (job.type === 'steeringStart') return startIn(findWorkspace(), programCache, job.choice);
   if (job.type === 'steeringFrame') {
-    const { session, labs } = await steered.open(job.choice);
+    const { session, labs } = await programCache.open(job.choice);
     return playForPage(session, job.script, labs);
   }
   if (job.type === 'page') {
@@ -58,7 +58,7 @@ async function perform(job: ReplayJob): Promise<unknown> {
 
 serveProcessJobs(async (job: ReplayJob): Promise<ReplayResult<unknown>> => {
   try {
-    return await unlessUnbuilt(() => perform(job));
+    return await catchBuildProblems(() => perform(job));
   } catch (error) {
     if (!(error instanceof UsageError || error instanceof LabLoadError)) throw error;
     return { kind: 'refused', message: error.message };

@@ -1,9 +1,9 @@
 /**
- * Replays a student's code in a process of its own. In the server's, an endless loop would stop every
- * page for as long as its time limit, and an endless allocation would end the server.
+ * Replays a student's code in a process of its own. In the server's process, an infinite loop would
+ * block every page until it timed out, and unbounded allocation would crash the server.
  */
 import { join } from 'node:path';
-import type { Built } from '../../grader/app/backend.ts';
+import type { BuildResult } from '../../grader/app/backend.ts';
 import type { SteeringFrame } from '../../grader/app/steering.ts';
 import { BYTES_PER_MB } from '../../grader/os/limits.ts';
 import { OUT_OF_MEMORY, WorkerProcess } from '../../grader/os/worker-process.ts';
@@ -17,7 +17,7 @@ import type { ReplayJob, ReplayResult } from './replayer.ts';
 
 const MEMORY_MB_MAX = 2048;
 
-interface Values {
+interface ResultByJobType {
   readonly page: RunPageData;
   readonly sheet: QuestionSheet;
   readonly steeringStart: SteeringStart;
@@ -26,7 +26,7 @@ interface Values {
 
 export type Replayer = WorkerProcess<ReplayJob, ReplayResult<unknown>>;
 
-/** The process starts with its first job, and again after it was lost. */
+/** The process starts with its first job, and restarts after a crash. */
 export const createReplayer = (): Replayer =>
   new WorkerProcess({
     file: join(ROOT, 'dist', 'cli', 'open', 'replayer.js'),
@@ -39,7 +39,7 @@ export const createReplayer = (): Replayer =>
 export async function replayInWorker<Job extends ReplayJob>(
   job: Job,
   signal: AbortSignal,
-): Promise<Built<Values[Job['type']]>> {
+): Promise<BuildResult<ResultByJobType[Job['type']]>> {
   signal.throwIfAborted();
   const worker = createReplayer();
   const kill = () => worker.kill();
@@ -51,7 +51,7 @@ export async function replayInWorker<Job extends ReplayJob>(
 export async function replayOn<Job extends ReplayJob>(
   worker: Replayer,
   job: Job,
-): Promise<Built<Values[Job['type']]>> {
+): Promise<BuildResult<ResultByJobType[Job['type']]>> {
   const kill = () => worker.kill();
   process.once('exit', kill);
   const outcome = await worker.run(job);
@@ -69,5 +69,5 @@ export async function replayOn<Job extends ReplayJob>(
   }
   if (outcome.result.kind === 'refused') throw new UsageError(outcome.result.message);
   // The process answers each type of job with its type of value.
-  return outcome.result as Built<Values[Job['type']]>;
+  return outcome.result as BuildResult<ResultByJobType[Job['type']]>;
 }

@@ -10,13 +10,13 @@ import { workFolder } from '../workspace/workspace.ts';
 /** Editors write a file in several steps. */
 const DEBOUNCE_MS = 40;
 
-export interface Saves {
+export interface SaveWatcher {
   listen(onSave: () => void): void;
   close(): Promise<void>;
 }
 
 /** Resolves once the files are watched. */
-export async function watchSaves(root: string, { slug, uses = [] }: Lab): Promise<Saves> {
+export async function watchSaves(root: string, { slug, uses = [] }: Lab): Promise<SaveWatcher> {
   const watcher = watch(
     [slug, ...uses].map((each) => workFolder(root, each)),
     { ignoreInitial: true, ignored: (path) => basename(path) === 'node_modules' },

@@ -63,7 +63,7 @@ export async function startServer({ port, api, files }: ServerOptions): Promise<
     // The port is not compared, because a forwarded one may have another number.
     if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/i.test(c.req.header('host') ?? ''))
       return c.text(`This server answers only as ${ADDRESS} and as localhost.`, 403);
-    if (!isSameText(c.req.path.split('/')[1] ?? '', token))
+    if (!constantTimeEquals(c.req.path.split('/')[1] ?? '', token))
       return c.text('This address lacks the token. Use the one that lab open has printed.', 403);
     await next();
   });
@@ -91,7 +91,7 @@ export async function startServer({ port, api, files }: ServerOptions): Promise<
   };
 }
 
-function isSameText(given: string, expected: string): boolean {
+function constantTimeEquals(given: string, expected: string): boolean {
   const [a, b] = [Buffer.from(given), Buffer.from(expected)];
   return a.length === b.length && timingSafeEqual(a, b);
 }

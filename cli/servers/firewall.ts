@@ -1,4 +1,4 @@
-/** What `cut` and `heal` do on a real network: they type firewall commands, and show them. */
+/** What `cut` and `heal` do on a real network: they run firewall commands, and show them. */
 import type { ToolResult } from '../../grader/servers/common.ts';
 import { CLIENTS } from '../../grader/servers/harness/cluster/links.ts';
 import {

@@ -17,12 +17,12 @@ function truncate(text: string): string {
 }
 
 /** Wraps `text` beside a label. */
-const beside = (label: string, text: string) =>
+const withLabel = (label: string, text: string) =>
   wrap(sanitize(text), COLUMNS - label.length).map(
     (line, i) => (i === 0 ? label : '').padEnd(label.length) + line,
   );
 
-/** The nodes and the waiting messages. A list that is cut says so. */
+/** The nodes and the waiting messages. A truncated list is marked as such. */
 export function stateLines(view: SteeringView, messagesMax = Number.POSITIVE_INFINITY): string[] {
   const { nodes, messages, nowMs } = view;
   const omitted = messages.length - messagesMax;
@@ -44,7 +44,7 @@ function nodeLines({ id, status, state, nextTimerMs, cutFrom }: NodeView): strin
     ...(cutFrom.length > 0 ? [`(cut off from ${cutFrom.join(',')})`] : []),
     ...(nextTimerMs === undefined ? [] : [`(timer in ${Math.ceil(nextTimerMs)} ms)`]),
   ];
-  return beside(`  ${id.padEnd(3)} `, facts.join(' ') || 'up');
+  return withLabel(`  ${id.padEnd(3)} `, facts.join(' ') || 'up');
 }
 
 function messageLine(
@@ -64,7 +64,7 @@ export function stepLines(view: SteeringView): string[] {
   const step = script.steps[stepsBegun - 1];
   if (step === undefined) return ['No step is done.'];
   return [
-    ...beside(`${stepsBegun}. `, describeStepIn(view, step)),
+    ...withLabel(`${stepsBegun}. `, describeStepIn(view, step)),
     ...effects.map((effect) => truncate(`     ${effect}`)),
   ];
 }
@@ -104,6 +104,9 @@ export function helpLines(view: SteeringView): string[] {
   return verbsOf(view).flatMap(({ name, usage, help }) => {
     const head = `  ${name} ${usage}`;
     const isLong = head.length >= USAGE_COLUMNS;
-    return [...(isLong ? [head] : []), ...beside((isLong ? '' : head).padEnd(USAGE_COLUMNS), help)];
+    return [
+      ...(isLong ? [head] : []),
+      ...withLabel((isLong ? '' : head).padEnd(USAGE_COLUMNS), help),
+    ];
   });
 }

@@ -27,7 +27,7 @@ export interface Verb {
   readonly parse: (words: WordReader) => Input;
 }
 
-/** The arguments of one line. Each method takes some, and the line must not have more. */
+/** The arguments of one line. Each method consumes some, and none may be left over. */
 class WordReader {
   readonly #rest: string[];
   readonly #verb: Verb;

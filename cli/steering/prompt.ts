@@ -62,7 +62,7 @@ export async function steerAtPrompt(ui: Ui, options: PromptOptions): Promise<num
   for await (const line of lines) {
     lineNumber++;
     try {
-      if (!(await prompt.obey(line))) break;
+      if (!(await prompt.handleLine(line))) break;
     } catch (error) {
       if (ui.interactive) showError(ui, error);
       else if (error instanceof UsageError)
@@ -98,7 +98,7 @@ class Prompt {
   }
 
   /** Returns whether to read another line. @throws {UsageError} for a line that makes no sense */
-  async obey(line: string): Promise<boolean> {
+  async handleLine(line: string): Promise<boolean> {
     const input = parseLine(line, this.#view);
     if (input === undefined) return true;
     if (input.kind === 'quit') return false;
@@ -114,7 +114,7 @@ class Prompt {
     return this.#ui.interactive || moved.refusal === undefined;
   }
 
-  /** Returns undefined for an input that stays where it is. */
+  /** Returns undefined for an input that does not move through the history. */
   async #moveBy(input: Input): Promise<SteeringState<Frame> | undefined> {
     const { play, script } = this.#options;
     const { history } = this.#state;
@@ -155,7 +155,7 @@ class Prompt {
   end(): number {
     const { kind } = this.#view.outcome;
     if (kind === 'failed') return 1;
-    const isCutShort = !this.#ui.interactive && this.#state.refusal !== undefined;
-    return isCutShort || kind === 'undecided' ? 3 : 0;
+    const isAborted = !this.#ui.interactive && this.#state.refusal !== undefined;
+    return isAborted || kind === 'undecided' ? 3 : 0;
   }
 }

@@ -3,7 +3,7 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { dotLinesOf, type StateGraphData } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-const PIECE_LINES = 1000;
+const CHUNK_LINES = 1000;
 
 /**
  * Call this before the search, so that a wrong path does not cost its time.
@@ -31,7 +31,7 @@ export function dotWriterFor(path: string): (graph: StateGraphData) => void {
     withFile('w', (handle) => {
       const lines: string[] = [];
       const flush = () => writeFileSync(handle, lines.splice(0).join(''));
-      for (const line of dotLinesOf(graph)) if (lines.push(`${line}\n`) === PIECE_LINES) flush();
+      for (const line of dotLinesOf(graph)) if (lines.push(`${line}\n`) === CHUNK_LINES) flush();
       flush();
     });
 }

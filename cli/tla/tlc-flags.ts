@@ -15,7 +15,7 @@ const RENAMED = new Map([
 ]);
 
 /** Flags for TLC's own files and output, and for what is always done here. */
-const WITHOUT_EFFECT = new Set('-cleanup -difftrace -modelcheck -noGenerateSpecTE'.split(' '));
+const IGNORED_FLAGS = new Set('-cleanup -difftrace -modelcheck -noGenerateSpecTE'.split(' '));
 
 /**
  * Rewrites TLC's flags as options of `lab tla`, and leaves all other arguments as they are.
@@ -45,7 +45,7 @@ export function fromTlcFlags(argv: readonly string[]): string[] {
       );
     } else if (word === 'auto' && words.at(-1) === '--workers')
       words.push(`${Math.min(availableParallelism(), WORKERS_MAX)}`);
-    else if (!WITHOUT_EFFECT.has(word)) words.push(RENAMED.get(word) ?? word);
+    else if (!IGNORED_FLAGS.has(word)) words.push(RENAMED.get(word) ?? word);
   }
   return words;
 }

@@ -1,4 +1,6 @@
-/** All that starting a lab does to a workspace: the skeleton, editor settings and the progress. */
+/**
+ * Starts a lab in a workspace: copies the skeleton, writes editor settings and records progress.
+ */
 
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Language } from '../../grader/languages/language.ts';

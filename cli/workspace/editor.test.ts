@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { renewTypeSettings, writeLaunchFile, writeTypeSettings } from './editor.ts';
+import { refreshTypeSettings, writeLaunchFile, writeTypeSettings } from './editor.ts';
 import { ROOT } from './root.ts';
 
 let root: string;
@@ -47,11 +47,11 @@ it('outside a checkout, the settings have paths to the package', () => {
 
 it('outdated paths are renewed, and no settings are made where there were none', () => {
   const file = pathOf('.lab', 'tsconfig.json');
-  renewTypeSettings(root);
+  refreshTypeSettings(root);
   expect(existsSync(file)).toBe(false);
   writeTypeSettings(root, ['work']);
   const current = readFileSync(file, 'utf8');
   writeFileSync(file, current.replaceAll('systems', 'old'));
-  renewTypeSettings(root);
+  refreshTypeSettings(root);
   expect(readFileSync(file, 'utf8')).toBe(current);
 });

@@ -32,7 +32,7 @@ export function typeSettings(): { extends: string; compilerOptions: Record<strin
   };
 }
 
-/** What a tsconfig.json extends if the course is neither around it nor installed beside it. */
+/** The base tsconfig if the workspace is not a checkout and does not have the course installed. */
 const MACHINE_SETTINGS = '../.lab/tsconfig.json';
 
 const extending = (base: string) => ({ extends: base, include: ['.'], exclude: [] });
@@ -64,8 +64,11 @@ export function writePortableTypeSettings(root: string, folder: string): boolean
   return true;
 }
 
-/** Renews the paths in `.lab/`, which an upgrade or a move outdates, and a clone may lack. */
-export function renewTypeSettings(root: string): void {
+/**
+ * Rewrites the paths in `.lab/`. They go stale after an upgrade or a move, and a clone may lack
+ * them.
+ */
+export function refreshTypeSettings(root: string): void {
   const file = join(root, '.lab', 'tsconfig.json');
   const isNeeded =
     existsSync(file) || textOf(join(root, 'work', 'tsconfig.json'))?.includes(MACHINE_SETTINGS);

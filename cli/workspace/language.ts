@@ -1,4 +1,4 @@
-/** The options that choose another language than TypeScript. */
+/** The options that choose a language other than TypeScript. */
 import type { Lab } from '../../grader/lab/lab.ts';
 import { type Language, languagesOf } from '../../grader/languages/language.ts';
 import { UsageError } from '../terminal/errors.ts';

@@ -32,7 +32,7 @@ export async function nextStepAfter(root: string, lab?: Lab): Promise<Suggestion
   const state = readState(root);
   const trackStep = followedTrack(state)?.steps.find((step) => step.lab === lab.slug);
   const step = await loadStep(trackStep ?? { lab: lab.slug });
-  if (unfinishedParts(state, step).length > 0) return [continuation(root, state, step)];
+  if (unfinishedParts(state, step).length > 0) return [suggestionFor(root, state, step)];
   const isWhole = step.parts.length === lab.parts.length;
   const explain = { args: `explain ${lab.slug}`, why: 'asks what happened in your own runs' };
   const hasOpenQuestions = isWhole && hasQuestions(lab) && !hasAnsweredAll(state, lab);
@@ -45,7 +45,7 @@ function hasAnsweredAll({ labs }: State, { slug }: Lab): boolean {
 }
 
 /** How to go on with a step that has unfinished parts. */
-function continuation(root: string, state: State, step: LoadedStep): Suggestion {
+function suggestionFor(root: string, state: State, step: LoadedStep): Suggestion {
   const { slug, title } = step.lab;
   if (!existsSync(workFolder(root, slug)))
     return { args: `start ${slug}`, why: `${title} (${formatHours(hoursOf([step]))})` };
@@ -69,7 +69,7 @@ async function nextLab(root: string, finished?: Lab): Promise<Suggestion> {
   const steps = track?.steps ?? course.slice(position + 1).map(({ slug }) => ({ lab: slug }));
   for (const candidate of steps) {
     const step = await loadStep(candidate);
-    if (unfinishedParts(state, step).length > 0) return continuation(root, state, step);
+    if (unfinishedParts(state, step).length > 0) return suggestionFor(root, state, step);
   }
   return track === undefined
     ? { args: 'list', why: 'shows what else there is' }

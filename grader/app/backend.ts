@@ -23,14 +23,14 @@ export interface Backend {
   /** Records that the hints under `key` have been read up to `stage`, which starts at 1. */
   readHint(lab: string, hint: { readonly key: string; readonly stage: number }): Promise<void>;
   /** `signal` aborts when nobody waits for the result any more. */
-  replay(lab: string, run: RunChoice, signal: AbortSignal): Promise<Built<RunPageData>>;
+  replay(lab: string, run: RunChoice, signal: AbortSignal): Promise<BuildResult<RunPageData>>;
   /** The questions of `lab explain`. Without this, the application offers none. */
   readonly questions?: {
-    ask(lab: string, signal: AbortSignal): Promise<Built<Quiz>>;
+    ask(lab: string, signal: AbortSignal): Promise<BuildResult<Quiz>>;
     /** Records one try. Rejects a malformed answer, which does not count as one. */
-    answer(lab: string, attempt: Attempt): Promise<Built<Quiz>>;
+    answer(lab: string, attempt: Attempt): Promise<BuildResult<Quiz>>;
   };
-  /** Reports each save of a lab's files in another program, until the result is called. */
+  /** Reports each save of a lab's files in another program, and returns an unsubscribe function. */
   watch?(lab: string, listener: (event: WatchEvent) => void): () => void;
   /** The clusters that `lab up` has started. */
   clusters?(): Promise<readonly LiveCluster[]>;
@@ -80,7 +80,7 @@ export interface RunChoice {
 }
 
 /** The result of running a submission, which may not build. */
-export type Built<Value> =
+export type BuildResult<Value> =
   | { readonly kind: 'built'; readonly value: Value }
   | { readonly kind: 'problems'; readonly problems: readonly BuildProblem[] };
 
@@ -93,9 +93,11 @@ export interface Quiz {
 export interface QuizQuestion
   extends AnsweredQuestion,
     Pick<Question, 'scenario' | 'seed' | 'options' | 'form' | 'fingerprint'> {
-  /** The virtual time from which on the events are of interest. */
+  /** The virtual time at which the relevant events start. */
   readonly fromMs: number;
-  /** What happened. It gives the answer away, so only a question that was answered rightly has it. */
+  /**
+   * What happened. It gives the answer away, so only a question that was answered correctly has it.
+   */
   readonly fact?: string;
 }
 

@@ -58,7 +58,10 @@ export async function bundleGrader(
   );
 }
 
-/** The public API may import modules of Node for code that no lab calls. They go with that code. */
+/**
+ * The public API may import modules of Node for code that no lab calls. They are tree-shaken along
+ * with that code.
+ */
 const withoutNode: Plugin = {
   name: 'without-node',
   setup(plugin) {

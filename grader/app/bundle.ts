@@ -17,7 +17,9 @@ export const CONTENT_SECURITY_POLICY = [
   "form-action 'none'",
 ].join('; ');
 
-/** An installed package has Preact only as the one file that the build has made of these. */
+/**
+ * The build bundles these into one file, which is the only Preact that an installed package has.
+ */
 const PREACT_MODULES = ['preact', 'preact/hooks', 'preact/jsx-runtime', '@preact/signals'];
 const PREACT_FILE = join(ROOT, 'dist', 'vendor', 'preact.js');
 

@@ -2,5 +2,5 @@
 
 export const GRADER_FOLDER = 'grader';
 
-/** Without the ending. */
+/** Without the file extension. */
 export const labModuleOf = (slug: string) => `lab-${slug}`;

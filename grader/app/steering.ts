@@ -12,7 +12,7 @@ import { steer } from '../steering/steer.ts';
 import type { SteeringView } from '../steering/view.ts';
 import { runPageData } from '../viewer/run/convert.ts';
 import type { RunPageData } from '../viewer/run/data.ts';
-import type { Built, RunChoice } from './backend.ts';
+import type { BuildResult, RunChoice } from './backend.ts';
 import type { SteeringOptions } from './routes.ts';
 
 /** The code that is steered. Without a terminal, it is always the student's. */
@@ -28,8 +28,11 @@ export interface SteeringStartOptions extends Omit<SteeringOptions, 'solution' |
 
 /** A method rejects with an error whose message can be shown to the student. */
 export interface SteeringBackend {
-  start(program: SteeredProgram, beginning: SteeringStartOptions): Promise<Built<SteeringStart>>;
-  play(program: SteeredProgram, script: SteeringScript): Promise<Built<SteeringFrame>>;
+  start(
+    program: SteeredProgram,
+    options: SteeringStartOptions,
+  ): Promise<BuildResult<SteeringStart>>;
+  play(program: SteeredProgram, script: SteeringScript): Promise<BuildResult<SteeringFrame>>;
   /** Adds it to the student's own scenarios, and returns its id and the name of the file. */
   save(lab: string, scenario: SteeredScenario): Promise<{ id: string; file: string }>;
 }

@@ -43,7 +43,7 @@ export async function runInPool<Item, Job extends object, Result>(
   const drainQueue = async () => {
     const worker = new WorkerProcess<Job, Result>({
       file: BULK_WORKER_FILE,
-      // V8 collects garbage more eagerly when its heap has a limit. The process reaches its own first.
+      // V8 collects garbage more eagerly when its heap has a limit. The RSS limit is reached first.
       execArgv: [
         '--enable-source-maps',
         `--max-old-space-size=${BULK_MEMORY_MB_MAX}`,

@@ -66,7 +66,7 @@ export async function runTask(task: BulkTask, onRun?: Announce): Promise<Scenari
   return outcomes;
 }
 
-/** Runs a task in a worker, and makes outcomes of its death. */
+/** Runs a task in a worker, and converts a worker crash into scenario outcomes. */
 async function outcomesOf(
   task: BulkTask,
   run: RunJob<BulkTask, ScenarioOutcome[]>,
@@ -76,7 +76,8 @@ async function outcomesOf(
   if (outcome.type === 'result') return outcome.result;
   const isRunaway = outcome.type === 'runaway';
   if (isRunaway && !(isInNewWorker && task.scenarios.length === 1)) {
-    // Earlier tasks may have filled the worker, and only some scenarios may exceed the limit.
+    // Earlier tasks may have used up the worker's memory, and only some scenarios may exceed the
+    // limit.
     const outcomes: ScenarioOutcome[] = [];
     for (const [i, scenario] of task.scenarios.entries()) {
       const alone = { ...task, scenarios: [scenario] };

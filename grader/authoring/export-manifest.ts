@@ -15,7 +15,7 @@ const BUNDLED_PACKAGES = ['@hono/node-server', '@preact/signals', 'hono', 'markd
 interface Packages {
   /** Grading needs these. */
   readonly needed: readonly string[];
-  /** These are for people, who may have Docker instead of the system. */
+  /** Dev dependencies, for users who run the system in Docker instead of installing it. */
   readonly forDocker: readonly string[];
 }
 

@@ -33,12 +33,12 @@ export const hashOf = (contents: Buffer): string =>
 export const hashesOf = (files: Files): ExportRecord['files'] =>
   Object.fromEntries([...files].map(([name, contents]) => [name, hashOf(contents)]));
 
-export type RecordReading =
+export type ReadRecordResult =
   | { readonly type: 'record'; readonly record: ExportRecord }
   | { readonly type: 'not an export' }
   | { readonly type: 'unreadable' };
 
-export function readRecord(folder: string): RecordReading {
+export function readRecord(folder: string): ReadRecordResult {
   const file = join(folder, RECORD_FILE);
   if (!existsSync(file)) {
     const isOldExport = isPackage(folder) && !existsSync(join(folder, 'docs', 'templates'));
@@ -55,7 +55,7 @@ export function readRecord(folder: string): RecordReading {
 
 /**
  * Earlier versions wrote no record. Their programs are listed without a hash, so that an update
- * takes them for edited, and backs them up. On Windows they have also exported hidden parts.
+ * treats them as edited, and backs them up. On Windows those versions also exported hidden parts.
  */
 function inferRecord(folder: string): ExportRecord {
   const labs = COLLECTIONS.flatMap((collection) => labsIn(join(folder, collection)));

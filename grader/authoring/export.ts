@@ -107,7 +107,10 @@ function referenceFiles(slug: string) {
   );
 }
 
-/** Adds the last files. Pages also link to other labs and to the pages for authors: those links go. */
+/**
+ * Adds the last files. Pages also link to other labs and to the pages for authors: those links are
+ * removed.
+ */
 function finish(files: Map<string, Buffer>, last: Readonly<Record<string, string>>): Files {
   for (const [name, text] of Object.entries(last)) files.set(name, Buffer.from(text));
   const exists = existsAmong(files.keys());

@@ -33,7 +33,7 @@ export interface ProgramFailure {
   readonly scenario: string;
   readonly seeds: number;
   readonly badSeeds: readonly [BadSeed, ...BadSeed[]];
-  /** Why the program may fail it. Without an excuse, the failure is a false positive. */
+  /** Why the program may fail it. Without an exemption, the failure is a false positive. */
   readonly excuse: string | undefined;
 }
 

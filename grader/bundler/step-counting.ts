@@ -26,7 +26,7 @@ interface Insertion extends Point {
   readonly text: string;
 }
 
-/** Returns a problem for a syntax error that esbuild has let pass, as in a regular expression. */
+/** Returns a problem for a syntax error that esbuild has accepted, as in a regular expression. */
 export function withStepCounting(
   bundle: Code,
 ): { readonly compiled: Code } | { readonly problems: readonly BuildProblem[] } {

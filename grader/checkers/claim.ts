@@ -21,7 +21,7 @@ export const TRANSACTION_LEVELS: readonly (Level | WeakModel)[] = [
 ];
 export const MODELS_WITH_INITIAL: readonly ModelName[] = ['kv', 'register', 'cas', 'rw-register'];
 
-/** That the operations on single objects follow a model. */
+/** Claims that the operations on single objects follow a model. */
 export interface ObjectClaim<State, Input, Output> extends JudgeOptions {
   readonly model:
     | ModelDefinition<State, Input, Output>
@@ -56,7 +56,7 @@ export interface TransactionClaim extends JudgeOptions {
   readonly whole?: boolean;
 }
 
-/** That the reads of one of Jepsen's workloads keep its invariant. */
+/** Claims that the reads of one of Jepsen's workloads satisfy its invariant. */
 export interface InvariantClaim extends JudgeOptions, BankOptions {
   readonly model: (typeof INVARIANT_MODELS)[number];
 }
@@ -94,7 +94,10 @@ function fieldsOf(model: unknown): readonly string[] {
   ];
 }
 
-/** A field that is misspelt or ignored would have another claim judged. @throws {TypeError} */
+/**
+ * Rejects misspelt or ignored fields, which would silently change what is checked. @throws
+ * {TypeError}
+ */
 export function requireClaim(claim: Claim): void {
   const problem = problemWith(Object(claim));
   if (problem !== undefined) throw new TypeError(`in the claim, ${problem}`);

@@ -17,13 +17,13 @@ type Origin =
 export class Clock {
   #origin: Origin | undefined;
 
-  /** What `read` accepts by now, for a message. */
+  /** Describes what `read` currently accepts, for error messages. */
   get expected(): string {
     if (this.#origin === undefined) return 'a number, or a date such as "2026-01-31T12:00:00.5Z"';
     return this.#origin.type === 'date' ? 'a date, like the first time' : 'a number';
   }
 
-  /** Returns undefined if the value is no time, or not of the same kind as the first. */
+  /** Returns undefined if the value is not a time, or not of the same kind as the first. */
   read(value: unknown): number | undefined {
     if (typeof value === 'number' || typeof value === 'bigint') return this.#readNumber(value);
     const date = dateOf(value);

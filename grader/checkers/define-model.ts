@@ -1,7 +1,7 @@
 /**
  * Completes a model that a user has written, and guards it. The search relies on `step` being pure
- * and on `undefined` meaning "illegal". A model that breaks either would get wrong verdicts without
- * a word, so it gets an error instead.
+ * and on `undefined` meaning "illegal". A model that breaks either would silently get wrong
+ * verdicts, so it gets an error instead.
  */
 import type { Model } from './model.ts';
 import { isBuiltIn } from './shapes.ts';
@@ -13,18 +13,18 @@ export class ModelError extends Error {
   override readonly name = 'ModelError';
 }
 
-type Named = 'name' | 'describe';
+type OptionalMember = 'name' | 'describe';
 
 /** A `Model` whose `name` and `describe` may be left out. */
 export interface ModelDefinition<State, Input, Output>
-  extends Omit<Model<State, Input, Output>, Named>,
-    Partial<Pick<Model<State, Input, Output>, Named>> {}
+  extends Omit<Model<State, Input, Output>, OptionalMember>,
+    Partial<Pick<Model<State, Input, Output>, OptionalMember>> {}
 
 /** A model in which an operation may lead to any of several states. */
 export interface NondeterministicModel<State, Input, Output>
   extends Pick<
     ModelDefinition<State, Input, Output>,
-    Named | 'initial' | 'key' | 'equals' | 'describeState'
+    OptionalMember | 'initial' | 'key' | 'equals' | 'describeState'
   > {
   /** All states that may follow; none if `output` is illegal in `state`. Must be pure. */
   nextStates(state: State, input: Input, output: Output | undefined): Iterable<State>;
@@ -87,7 +87,9 @@ function membersOf(definition: unknown): Members {
   return members;
 }
 
-/** Binds a method, and says whose an error is. The guard of the step says more about that one. */
+/**
+ * Binds a method, and adds its name to errors. `guardStep` reports errors of a step in more detail.
+ */
 function methodOf(definition: object, name: string): (...args: unknown[]) => unknown {
   const method = Reflect.get(definition, name).bind(definition);
   if (name === 'step' || name === 'nextStates') return method;
@@ -113,7 +115,7 @@ function describeByDefault(input: unknown, output: unknown): string {
 /** The subset construction, which makes a model deterministic. */
 function powerSetOf(
   model: NondeterministicModel<unknown, unknown, unknown>,
-): Omit<Model<readonly unknown[], unknown, unknown>, Named> {
+): Omit<Model<readonly unknown[], unknown, unknown>, OptionalMember> {
   const { equals, describeState = (state) => formatJson(state) } = model;
   const distinct = (states: readonly unknown[]) => {
     if (equals) return states.filter((a, i) => states.findIndex((b) => equals(a, b)) === i);

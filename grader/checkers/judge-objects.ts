@@ -124,16 +124,19 @@ const sequential: Judge = (history, { model, stepsMax, width }) => {
   };
 };
 
-type Grounds<Type, Input, Output> = Extract<ObjectEvidence<Input, Output>, { type: Type }>;
+type EvidenceOfType<Type, Input, Output> = Extract<ObjectEvidence<Input, Output>, { type: Type }>;
 
 function ok<Input, Output>(
   summary: string,
-  found: Omit<Grounds<'order', Input, Output>, 'type'> = {},
-): Judgement<Grounds<'order', Input, Output>> {
+  found: Omit<EvidenceOfType<'order', Input, Output>, 'type'> = {},
+): Judgement<EvidenceOfType<'order', Input, Output>> {
   return { verdict: 'ok', summary, lines: [], grounds: { type: 'order', ...found } };
 }
 
-export function undecided(why: string, steps: number): Judgement<Grounds<'limit', never, never>> {
+export function undecided(
+  why: string,
+  steps: number,
+): Judgement<EvidenceOfType<'limit', never, never>> {
   const grounds = { type: 'limit', why, steps } as const;
   return { verdict: 'undecided', summary: `undecided: ${why}`, lines: [], grounds };
 }
@@ -141,15 +144,15 @@ export function undecided(why: string, steps: number): Judgement<Grounds<'limit'
 function groundsOf<Input, Output>(
   key: string,
   { core: { operations, culprit }, ...explanation }: Contradiction<Input, Output>,
-): Grounds<'contradiction', Input, Output> {
+): EvidenceOfType<'contradiction', Input, Output> {
   return { type: 'contradiction', key, ...explanation, operations, culprit };
 }
 
 function violated<Input, Output>(
-  grounds: Grounds<'contradiction', Input, Output>,
+  grounds: EvidenceOfType<'contradiction', Input, Output>,
   width: number,
   broken = 'not linearizable',
-): Judgement<Grounds<'contradiction', Input, Output>> {
+): Judgement<EvidenceOfType<'contradiction', Input, Output>> {
   const { key, sentence, picture, legalIf } = grounds;
   const lines = wrapIndented(sentence, width);
   if (picture.length > 0) lines.push('', ...picture.map((line) => `  ${line}`.trimEnd()), '');

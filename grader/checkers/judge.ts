@@ -15,7 +15,7 @@ import type {
   ObjectEvidence,
   TransactionEvidence,
 } from './judgement.ts';
-import { type Question, questionOf } from './question.ts';
+import { type CheckRequest, questionOf } from './question.ts';
 import type { Transaction } from './transactions/columns.ts';
 import type { RecordedHistory } from './validate.ts';
 
@@ -44,7 +44,7 @@ export function judgeHistory(history: RecordedHistory, claim: Claim): Judgement<
 }
 
 /** @throws MalformedHistory naming a transaction that it does not understand */
-export function judgeQuestion(question: Question): Judgement<Evidence> {
+export function judgeQuestion(question: CheckRequest): Judgement<Evidence> {
   const { history } = question;
   // Any system could have produced such a history, so it must not pass.
   const why = history.some(({ outcome }) => outcome === 'ok')

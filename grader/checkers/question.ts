@@ -1,6 +1,7 @@
 /**
- * A question is a validated history with a claim about it, in the form that one kind of checker
- * takes. Programs and files both get here, so both are refused for the same reasons.
+ * A check request is a validated history with a claim about it, in the form that one kind of
+ * checker takes. Histories from programs and from files both pass through here, so both are
+ * rejected for the same reasons.
  */
 import {
   type Claim,
@@ -40,12 +41,12 @@ import { type RecordedHistory, requireSequentialClients, validated } from './val
 import { ValueInterner } from './value.ts';
 import { isWeak } from './weak/models.ts';
 
-export type Question = TypedQuestion & {
+export type CheckRequest = TypedCheckRequest & {
   /** The number of operations that were recorded. Those that constrain nothing may be gone. */
   readonly recorded: number;
 };
 
-type TypedQuestion =
+type TypedCheckRequest =
   | {
       readonly type: 'objects';
       readonly history: History;
@@ -63,12 +64,15 @@ type TypedQuestion =
       readonly workload: InvariantWorkload<unknown, unknown>;
     };
 
-/** The question of a program. @throws {MalformedHistory | ModelError | TypeError} */
-export function questionOf(history: RecordedHistory, claim: Claim): Question {
+/**
+ * Builds the request for a history from a program. @throws {MalformedHistory | ModelError |
+ * TypeError}
+ */
+export function questionOf(history: RecordedHistory, claim: Claim): CheckRequest {
   return { ...programQuestion(history, claim), recorded: history.length };
 }
 
-function programQuestion(recorded: RecordedHistory, given: Claim): TypedQuestion {
+function programQuestion(recorded: RecordedHistory, given: Claim): TypedCheckRequest {
   requireClaim(given);
   const clock = new Clock();
   const history = validated(recorded, clock);
@@ -80,7 +84,7 @@ function programQuestion(recorded: RecordedHistory, given: Claim): TypedQuestion
   if (!isNamedClaim(claim) && !isInvariantClaim(claim)) return ownModelQuestion(history, claim);
   try {
     const question = builtInQuestion(unpacked(asVerbatim(history)), claim, { isEtcdLog: false });
-    // The readers take each operation's number for its line.
+    // The readers used each operation's position as its line number, so restore the real one.
     for (const read of question.history)
       Object.assign(read, { line: history[read.line! - 1]!.line });
     return question;
@@ -91,12 +95,15 @@ function programQuestion(recorded: RecordedHistory, given: Claim): TypedQuestion
   }
 }
 
-/** The question of a file. @throws {HistoryError | MalformedHistory | ModelError | TypeError} */
+/**
+ * Builds the request for a history from a file. @throws {HistoryError | MalformedHistory |
+ * ModelError | TypeError}
+ */
 export function questionOfFile(
   raw: readonly RawOperation[],
   claim: Claim,
   source: Source,
-): Question {
+): CheckRequest {
   return { ...fileQuestion(raw, claim, source), recorded: raw.length };
 }
 
@@ -104,7 +111,11 @@ interface Source {
   readonly isEtcdLog: boolean;
 }
 
-function fileQuestion(raw: readonly RawOperation[], claim: Claim, source: Source): TypedQuestion {
+function fileQuestion(
+  raw: readonly RawOperation[],
+  claim: Claim,
+  source: Source,
+): TypedCheckRequest {
   requireClaim(claim);
   if (needsSequentialClients(claim)) requireSequentialClients(raw);
   if (isTransactionClaim(claim)) {
@@ -136,7 +147,7 @@ function needsSequentialClients(claim: Claim): boolean {
 function ownModelQuestion(
   history: History,
   claim: Exclude<Claim, { readonly model: string }>,
-): TypedQuestion {
+): TypedCheckRequest {
   const model = defineModel(claim.model);
   requireShapes(model, history);
   return { type: 'objects', history, claim: { ...claim, model } };
@@ -146,7 +157,7 @@ function builtInQuestion(
   raw: readonly RawOperation[],
   claim: NamedClaim | InvariantClaim,
   { isEtcdLog }: Source,
-): TypedQuestion {
+): TypedCheckRequest {
   if (isInvariantClaim(claim)) {
     const workloads = { bank: bank(claim), 'set-full': setFull, comments };
     const workload: InvariantWorkload<unknown, unknown> = workloads[claim.model];

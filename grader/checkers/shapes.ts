@@ -21,7 +21,7 @@ import { isPrimitive } from './value.ts';
 type FieldType = readonly [expected: string, test: (value: unknown) => boolean];
 type Fields = Readonly<Record<string, FieldType>>;
 /** Returns what is wrong with an operation. */
-type Shape = (operation: Operation) => string | undefined;
+type ShapeValidator = (operation: Operation) => string | undefined;
 
 const VALUE: FieldType = ['a value, or null', (value) => value !== undefined];
 const TEXT: FieldType = ['a string', isPrimitive];
@@ -48,7 +48,9 @@ function problemWith(name: string, value: unknown, fields: Fields = {}): string 
 }
 
 /** The shape of a model whose inputs have a `kind`. */
-function byKind(kinds: Readonly<Record<string, { input?: Fields; output?: Fields }>>): Shape {
+function byKind(
+  kinds: Readonly<Record<string, { input?: Fields; output?: Fields }>>,
+): ShapeValidator {
   return ({ input, output, outcome }) => {
     const kind = fieldOf(input, 'kind');
     const fields = typeof kind === 'string' && Object.hasOwn(kinds, kind) ? kinds[kind] : undefined;
@@ -65,7 +67,7 @@ const registerStep = byKind({
   write: { input: { key: TEXT, value: VALUE } },
 });
 
-const multiRegisterShape: Shape = (operation) => {
+const multiRegisterShape: ShapeValidator = (operation) => {
   const { input, output, outcome } = operation;
   if (!Array.isArray(input)) return badField('input', input, 'an array of reads and writes');
   const problem = input.map((step) => registerStep({ ...operation, input: step })).find(Boolean);
@@ -74,8 +76,8 @@ const multiRegisterShape: Shape = (operation) => {
   return badField('output', output, 'an array with the result of each step');
 };
 
-/** By the `step` of a built-in model, as a copy with another `step` may take other inputs. */
-const SHAPES = new Map<unknown, Shape>([
+/** Keyed by the `step` of a built-in model, as a copy with another `step` may take other inputs. */
+const SHAPES = new Map<unknown, ShapeValidator>([
   [
     casRegister(null).step,
     byKind({
@@ -125,11 +127,11 @@ const SHAPES = new Map<unknown, Shape>([
 
 export const isBuiltIn = ({ step }: { readonly step?: unknown }) => SHAPES.has(step);
 
-/** An output that no model expects. One that rejects it looks at the output. */
+/** An output that no model expects. If a model rejects it, that model checks the output. */
 const PROBE = Object.freeze({});
 
 /** All that is known of a user's model: an operation whose output it checks must have one. */
-function ownShape(model: Model<unknown, unknown, unknown>): Shape {
+function ownShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
   const checksOutput = (input: unknown) => {
     if (model.step(model.initial, input, undefined) === undefined) return false;
     try {

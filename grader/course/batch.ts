@@ -14,7 +14,7 @@ import { withNotes } from '../report/formats/format.ts';
 
 import { type SubmissionCopy, withSubmissionCopy } from '../submission/copy.ts';
 import type { Submission } from '../submission/find.ts';
-import type { MistakenSubmission } from '../submission/mistakes.ts';
+import type { InvalidSubmission } from '../submission/mistakes.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
 import { keepGradedFiles } from './graded-files.ts';
 import { hasUndecided } from './marks.ts';
@@ -33,7 +33,7 @@ import type { Student } from './student.ts';
 
 export type SubmissionToGrade =
   /** `references` are folders that stand in for labs that this one is built on. */
-  (Submission & { readonly references: Readonly<Record<string, string>> }) | MistakenSubmission;
+  (Submission & { readonly references: Readonly<Record<string, string>> }) | InvalidSubmission;
 
 /** Why none of a student's work can be graded. Both fields are stored in the result line. */
 export interface GradingFailure {

@@ -10,7 +10,7 @@ import { entriesIn } from '../submission/read.ts';
 import { isZip, listZip, readZip, type ZipEntry } from '../submission/zip.ts';
 
 /** A file or folder of a download. */
-export interface Item {
+export interface DownloadItem {
   readonly name: string;
   readonly type: 'file' | 'folder' | 'link';
   /** The absolute path. Inside a zip file, it continues the path of that file and is only shown. */
@@ -23,18 +23,18 @@ export interface Item {
 export const DOWNLOAD_ENTRIES_MAX = 1_000_000;
 
 /** The folder or zip file that a user has named, which may be a link; undefined for all else. */
-export function downloadAt(path: string): Item | undefined {
+export function downloadAt(path: string): DownloadItem | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   const item = { name: basename(resolve(path)), path: resolve(path) };
   if (stats?.isDirectory()) return { ...item, type: 'folder' };
   return stats?.isFile() && isZip(path) ? { ...item, type: 'file' } : undefined;
 }
 
-export const canList = ({ type, name, inZip }: Item) =>
+export const canList = ({ type, name, inZip }: DownloadItem) =>
   type === 'folder' || (type === 'file' && isZip(name) && inZip === undefined);
 
 /** The items in a folder or zip file, by name, without hidden ones. @throws {ZipError} */
-export async function itemsIn(parent: Item): Promise<readonly Item[]> {
+export async function itemsIn(parent: DownloadItem): Promise<readonly DownloadItem[]> {
   const { path, type, inZip } = parent;
   const items =
     type === 'folder' && inZip === undefined
@@ -49,8 +49,8 @@ export async function itemsIn(parent: Item): Promise<readonly Item[]> {
 }
 
 /** Leaves out the results of earlier batches, which have a folder for each student too. */
-function itemsOnDisk(folder: string): Item[] {
-  return (entriesIn(folder) ?? []).flatMap((entry): Item[] => {
+function itemsOnDisk(folder: string): DownloadItem[] {
+  return (entriesIn(folder) ?? []).flatMap((entry): DownloadItem[] => {
     const item = { name: entry.name, path: join(folder, entry.name) };
     if (entry.isSymbolicLink()) return [{ ...item, type: 'link' }];
     if (entry.isFile()) return [{ ...item, type: 'file' }];
@@ -59,8 +59,11 @@ function itemsOnDisk(folder: string): Item[] {
   });
 }
 
-function itemsInZip(path: string, { file, entries }: NonNullable<Item['inZip']>): Item[] {
-  const byName = new Map<string, { type: Item['type']; entries: ZipEntry[] }>();
+function itemsInZip(
+  path: string,
+  { file, entries }: NonNullable<DownloadItem['inZip']>,
+): DownloadItem[] {
+  const byName = new Map<string, { type: DownloadItem['type']; entries: ZipEntry[] }>();
   for (const entry of entries) {
     const [name = '', ...rest] = entry.path.split('/');
     const item = byName.get(name) ?? { type: rest.length > 0 ? 'folder' : entry.type, entries: [] };
@@ -77,7 +80,7 @@ function itemsInZip(path: string, { file, entries }: NonNullable<Item['inZip']>)
 }
 
 /** The contents of a file; undefined if it is larger than `bytesMax`. @throws {ZipError} */
-export async function readItem(item: Item, bytesMax: number): Promise<Buffer | undefined> {
+export async function readItem(item: DownloadItem, bytesMax: number): Promise<Buffer | undefined> {
   const { path, inZip } = item;
   if (inZip === undefined) return statSync(path).size > bytesMax ? undefined : readFileSync(path);
   const [entry] = inZip.entries;
@@ -86,7 +89,7 @@ export async function readItem(item: Item, bytesMax: number): Promise<Buffer | u
 }
 
 /** Whether an item on disk has the files of one in a zip file, with equal sizes and sources. */
-export function isUnpackedFrom(onDisk: Item, { type, inZip }: Item): boolean {
+export function isUnpackedFrom(onDisk: DownloadItem, { type, inZip }: DownloadItem): boolean {
   const files = inZip?.entries.filter((entry) => entry.type === 'file') ?? [];
   return files.every(({ path, bytes, header }) => {
     if (path.split('/').some(isIgnored)) return true;

@@ -1,8 +1,10 @@
-/** Reads who handed in each folder of a Gradescope export, and when. Its names tell neither. */
+/**
+ * Reads who handed in each folder of a Gradescope export, and when. The folder names show neither.
+ */
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { decodeText } from '../os/files.ts';
-import { type Item, readItem } from './download.ts';
+import { type DownloadItem, readItem } from './download.ts';
 import { RosterError } from './roster-error.ts';
 
 const FILE = 'submission_metadata.yml';
@@ -24,7 +26,7 @@ export type GradescopeSubmission = z.infer<typeof submission>;
 
 /** The submissions by the names of their folders. @throws {RosterError} */
 export async function readGradescopeMetadata(
-  items: readonly Item[],
+  items: readonly DownloadItem[],
 ): Promise<ReadonlyMap<string, GradescopeSubmission>> {
   const file = items.find(({ name, type }) => name === FILE && type === 'file');
   if (file === undefined) return new Map();

@@ -9,18 +9,18 @@
  */
 import { isSource } from '../submission/collect.ts';
 import { isArchive } from '../submission/zip.ts';
-import type { Item } from './download.ts';
+import type { DownloadItem } from './download.ts';
 import type { GradescopeSubmission } from './gradescope-metadata.ts';
 import { groupBy } from './group-by.ts';
 import { foldCase, type Id, lettersOf, type Platform } from './keys.ts';
 import type { HandIn, LooseFile } from './student.ts';
 
-/** A hand-in with all that its names tell about its owner. */
+/** A hand-in with the owner information parsed from its file names. */
 export interface NamedHandIn {
   /** The name of its folder, or else the part of its files' names that names the owner. */
   readonly name: string;
   readonly handIn: HandIn;
-  readonly items: readonly Item[];
+  readonly items: readonly DownloadItem[];
   readonly platform?: Platform;
   readonly ids: readonly Id[];
   readonly aliases: readonly string[];
@@ -48,13 +48,16 @@ interface NamedItem extends LooseFile, Omit<NamedHandIn, 'name' | 'handIn' | 'it
   readonly isComment?: boolean;
 }
 
-export function handInsOf(items: readonly Item[], context: NamingContext): NamedHandIn[] {
+export function handInsOf(items: readonly DownloadItem[], context: NamingContext): NamedHandIn[] {
   const named = items.flatMap((item) => nameItem(item, context) ?? []);
   const handIns = [...groupBy(named, ({ owner }) => [owner]).values()].flatMap(handInsOfOwner);
   return withClassroomIds(handIns, context.rosterIds);
 }
 
-function nameItem(item: Item, { rosterIds, gradescope }: NamingContext): NamedItem | undefined {
+function nameItem(
+  item: DownloadItem,
+  { rosterIds, gradescope }: NamingContext,
+): NamedItem | undefined {
   const asGroup = (name: string): Id[] => {
     const id: Id = `group:${lettersOf(name)}`;
     return rosterIds.has(id) ? [id] : [];

@@ -3,7 +3,7 @@
  * it that has hand-ins of these students. If there are several, the user has to choose.
  */
 import { ZipError } from '../submission/zip.ts';
-import { canList, type Item, isUnpackedFrom, itemsIn } from './download.ts';
+import { canList, type DownloadItem, isUnpackedFrom, itemsIn } from './download.ts';
 import { readGradescopeMetadata } from './gradescope-metadata.ts';
 import { handInsOf } from './hand-ins.ts';
 import type { Id, StudentKeys } from './keys.ts';
@@ -12,7 +12,7 @@ import { type Matches, matchStudents } from './matching.ts';
 /** A folder or zip file that was searched. */
 export interface Place extends Matches {
   readonly path: string;
-  readonly items: readonly Item[];
+  readonly items: readonly DownloadItem[];
   /** Why it could not be opened, worded to follow its name. */
   readonly trouble?: string;
 }
@@ -26,7 +26,10 @@ export type Location =
 /** Archives and `gh classroom clone` wrap the hand-ins in a folder, and file managers add one. */
 const WRAPPERS_MAX = 3;
 
-export async function listHandIns(items: readonly Item[], rosterIds: ReadonlySet<Id> = new Set()) {
+export async function listHandIns(
+  items: readonly DownloadItem[],
+  rosterIds: ReadonlySet<Id> = new Set(),
+) {
   return handInsOf(items, { rosterIds, gradescope: await readGradescopeMetadata(items) });
 }
 
@@ -40,11 +43,11 @@ export interface LocateOptions {
 /** @throws {ZipError | RosterError} if `base` itself cannot be read */
 export async function locateClass(
   students: readonly StudentKeys[],
-  base: Item,
+  base: DownloadItem,
   { isExplicit, roster }: LocateOptions,
 ): Promise<Location> {
   const rosterIds = new Set(students.flatMap(({ ids }) => ids));
-  const search = async (parent: Item): Promise<Place> => {
+  const search = async (parent: DownloadItem): Promise<Place> => {
     const items = (await itemsIn(parent)).filter(({ path }) => path !== roster);
     const matches = matchStudents(students, await listHandIns(items, rosterIds));
     return { ...matches, path: parent.path, items };
@@ -53,7 +56,7 @@ export async function locateClass(
   if (hasMatches(direct) && isExplicit) return { type: 'found', place: direct, twins: [] };
   // A stray file beside the roster must not hide the download, but folders there are the class.
   const hasFolders = [...direct.byStudent.values()].some(({ handIn }) => handIn.type === 'folder');
-  const inner: { place: Place; item: Item }[] = [];
+  const inner: { place: Place; item: DownloadItem }[] = [];
   for (const item of containersIn(direct)) {
     if (!hasFolders || item.type === 'file')
       inner.push({ item, place: await searchWrapped(item, search) });
@@ -83,10 +86,13 @@ function hasAllOf(place: Place, other: Place): boolean {
 }
 
 /** The folders and zip files that are no hand-in of these students. */
-const containersIn = ({ unclaimed }: Place): Item[] =>
+const containersIn = ({ unclaimed }: Place): DownloadItem[] =>
   unclaimed.flatMap(({ items }) => items.filter(canList));
 
-async function searchWrapped(item: Item, search: (item: Item) => Promise<Place>): Promise<Place> {
+async function searchWrapped(
+  item: DownloadItem,
+  search: (item: DownloadItem) => Promise<Place>,
+): Promise<Place> {
   try {
     const outermost = await search(item);
     let place = outermost;

@@ -1,6 +1,6 @@
 /**
  * Chooses the column of a roster that takes the marks of each lab. A mark in another assignment's
- * column would replace a right one, so a column is taken only if nothing else can be meant.
+ * column would overwrite a correct one, so a column is chosen only if it is unambiguous.
  */
 import { meaningOf, normalizeHeader } from './columns.ts';
 import { CANVAS_ASSIGNMENT } from './platforms.ts';

@@ -23,7 +23,7 @@ export interface MarkedResult {
 export const scenariosIn = (report: Report): ScenarioResult[] =>
   report.parts.flatMap(({ scenarios }) => scenarios);
 
-/** The verdict of a report does not tell, because a failed scenario outweighs an undecided one. */
+/** The verdict of a report is not enough, because a failed scenario outweighs an undecided one. */
 export const hasUndecided = (report: Report) =>
   report.verdict === 'undecided' ||
   scenariosIn(report).some(({ verdict }) => verdict === 'undecided');

@@ -10,7 +10,7 @@ import { ZipError } from '../submission/zip.ts';
 import { readBounded } from './bounded-file.ts';
 import { deadlineOf, parseTimeCell, TimeColumn, type TimeOptions } from './deadline.ts';
 import { decode } from './decode.ts';
-import { downloadAt, type Item, itemsIn } from './download.ts';
+import { type DownloadItem, downloadAt, itemsIn } from './download.ts';
 import { checkName, entriesOf, type RosterEntry } from './entries.ts';
 import { groupBy } from './group-by.ts';
 import { type Location, listHandIns, locateClass } from './locate.ts';
@@ -74,7 +74,7 @@ export async function readRoster(path: string, options: RosterOptions = {}): Pro
   }
 }
 
-async function fromDownload(download: Item, options: RosterOptions): Promise<Roster> {
+async function fromDownload(download: DownloadItem, options: RosterOptions): Promise<Roster> {
   let items = await itemsIn(download);
   const [only] = items;
   // A zip file often holds one folder, with the class in it.

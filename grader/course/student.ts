@@ -1,4 +1,4 @@
-import type { Item } from './download.ts';
+import type { DownloadItem } from './download.ts';
 
 /** One student of a class, as the roster and the download describe them. */
 export interface Student {
@@ -26,12 +26,12 @@ export type HandIn =
   | { readonly type: 'unclear'; readonly why: string }
   /** The absolute path of a folder or zip file that the roster names, so that it has to be there. */
   | { readonly type: 'named'; readonly path: string }
-  | { readonly type: 'folder'; readonly item: Item }
+  | { readonly type: 'folder'; readonly item: DownloadItem }
   | { readonly type: 'files'; readonly files: readonly LooseFile[] };
 
 /** A file that lies among those of other students. */
 export interface LooseFile {
-  readonly item: Item;
+  readonly item: DownloadItem;
   /** The name without the platform's prefix. */
   readonly name: string;
   /** Canvas numbers uploads in the order of their arrival. */

@@ -97,7 +97,7 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
   const unreached = new Set(hunts.map(({ id }) => id));
   try {
     const batches = seedBatchesOf(hunts, firstSeed, jobs);
-    // Time is shared out, not events: a scenario that calls a pure class has no events.
+    // Hunts are balanced by time, not by events: a scenario that calls a pure class has no events.
     let batchMs = 0;
     do {
       const { scenario, seeds } = batches.next(batchMs).value;

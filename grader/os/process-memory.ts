@@ -1,5 +1,5 @@
 /**
- * Reads the resident memory of processes, on every system. Linux tells it at once. Elsewhere
+ * Reads the resident memory of processes, on every system. On Linux it is read directly. Elsewhere
  * a program lists all processes in the background, and a reading is up to a second old.
  */
 import { execFile } from 'node:child_process';
@@ -122,7 +122,7 @@ export function memoryGaugeOfChildren(program: string): () => number {
   };
 }
 
-/** Returns a function that reads the most that this process has had resident, or 0 until it grows. */
+/** Returns a function that reads the peak RSS of this process, or 0 until it grows. */
 export function peakMemoryGauge(): () => number {
   // On Linux, a process begins with the peak of its parent.
   const inheritedKb = process.resourceUsage().maxRSS;

@@ -54,7 +54,7 @@ function canDrain(strategy: typeof drainByModule): boolean {
 let fastestStrategy: typeof drainByModule | undefined;
 
 /**
- * A time limit that strikes inside Node's hook for rejected promises stays pending until the next
+ * A time limit that expires inside Node's hook for rejected promises stays pending until the next
  * native function returns. The internal drains abort the process if they are that function, so this
  * cheap one goes first: 20 ns.
  */

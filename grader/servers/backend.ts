@@ -70,7 +70,7 @@ export const missingCapabilities = (
   requires: readonly Capability[],
 ): Capability[] => requires.filter((name) => !capabilities.has(name));
 
-/** All that some of these scenarios require. */
+/** The union of the capabilities that these scenarios require. */
 export const requirementsOf = (
   scenarios: readonly { readonly requires?: readonly Capability[] }[],
 ): Capability[] => [...new Set(scenarios.flatMap(({ requires = [] }) => requires))];

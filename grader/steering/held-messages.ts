@@ -28,8 +28,8 @@ export class HeldMessages implements Interceptor {
 
   take(message: InterceptedMessage): void {
     this.#messages.add(message);
-    const latestMs = this.#rules.latestMs(message.isCopy ? 'duplication' : 'delay');
-    this.#cluster.after(message.sentMs + latestMs - this.#cluster.nowMs, () => {
+    const maxDelayMs = this.#rules.maxDelayMs(message.isCopy ? 'duplication' : 'delay');
+    this.#cluster.after(message.sentMs + maxDelayMs - this.#cluster.nowMs, () => {
       if (!this.remove(message)) return;
       if (this.#rules.allowsMessageFault('loss', message.wire)) message.lose('too late');
       else message.arrive();

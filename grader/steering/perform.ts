@@ -7,8 +7,8 @@ import type { MessageAction, SteeringStep, StepOfKind } from '../lab/steering-sc
 import type { NodeId } from '../node.ts';
 import { seconds } from '../results/text.ts';
 import { SeededRandom } from '../sim/prng.ts';
+import { driveToGoal } from './drive-to-goal.ts';
 import { describeStep } from './format.ts';
-import { pursue } from './pursue.ts';
 import { nodesOfKinds } from './rules.ts';
 import { ImpossibleStep, STEP_TIMEOUT_MS, type SteeredCluster } from './steered-cluster.ts';
 
@@ -30,7 +30,7 @@ export function perform(steered: SteeredCluster, step: ActingStep): void {
   }
 }
 
-/** The node whose code a single message or timer makes run. */
+/** The node that handles the message or timer of this step. */
 export function actorOf(step: SteeringStep): NodeId | undefined {
   if (step.do === 'timer') return step.node;
   return step.do === 'deliver' ? step.to : undefined;
@@ -88,7 +88,7 @@ function letTimePass(steered: SteeredCluster, step: StepOfKind<'timer' | 'wait'>
   }
   const nodes = step.do === 'timer' ? [step.node] : steered.names;
   const ms = step.do === 'wait' ? step.ms : undefined;
-  if (ms !== undefined) steered.withClocksOf(nodes, () => steered.pass(ms));
+  if (ms !== undefined) steered.withClocksOf(nodes, () => steered.advance(ms));
   else
     refuseIf(!steered.awaitActivity(nodes) && `nothing happens within ${seconds(STEP_TIMEOUT_MS)}`);
 }
@@ -97,7 +97,7 @@ function actOnMessage(steered: SteeredCluster, step: StepOfKind<MessageAction>):
   const { held } = steered;
   // Edited code may send the message a little later, as when it now collects a batch.
   const isSent = () => held.find(step) !== undefined;
-  if (!isSent()) steered.withClocksOf([step.from], () => steered.pass(STEP_TIMEOUT_MS, isSent));
+  if (!isSent()) steered.withClocksOf([step.from], () => steered.advance(STEP_TIMEOUT_MS, isSent));
   const message = held.find(step);
   if (message === undefined) throw new ImpossibleStep(`${step.from} sends no such message`);
   refuseIf(steered.messageActionError(step.do, message));
@@ -180,7 +180,7 @@ function reach(steered: SteeredCluster, step: StepOfKind<'reach'>): void {
     refuseIf(steered.nodeActionError('act', partner));
   }
   cluster.note(describeStep({ ...step, with: partners }, rules.goalsOn(names)));
-  pursue(steered, { goal, node, partners });
+  driveToGoal(steered, { goal, node, partners });
 }
 
 function lookUp<T>(known: ReadonlyMap<string, T>, what: string, name: string): T {

@@ -1,6 +1,6 @@
 /**
  * What may be chosen in a steered run. Faults stay within the envelope, because the contract
- * promises nothing beyond it, and a correct program must never be accused.
+ * promises nothing beyond it, and a correct program must never fail.
  */
 import { methodsFor } from '../cluster/node-rules.ts';
 import type { Envelope, FaultKind, OperationInput } from '../lab/envelope.ts';
@@ -50,7 +50,7 @@ export class SteeringRules {
   }
 
   /** How late a message may be. A scenario often keeps below the limit of the lab, for speed. */
-  latestMs(kind: 'duplication' | 'delay'): number {
+  maxDelayMs(kind: 'duplication' | 'delay'): number {
     return Math.max(this.#faults[kind]?.maxMs ?? 0, this.#lab.envelope?.faults[kind]?.maxMs ?? 0);
   }
 

@@ -1,4 +1,4 @@
-/** Makes a scenario without points of a steered run that a student has saved. */
+/** Turns a steered run that a student has saved into an unscored scenario. */
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { SteeredScenario } from '../lab/own-scenario.ts';
 import type { Scenario } from '../lab/scenario.ts';

@@ -106,7 +106,7 @@ function play(cluster: SimCluster, control: ManualControl, options: SteeredScena
   throw new RunEnded();
 }
 
-/** What a scenario has scheduled goes on, but chance no longer decides what happens. */
+/** Stops random faults. Those that the scenario has already scheduled still happen. */
 function stopRandomFaults(cluster: Cluster): void {
   cluster.filter(undefined);
   cluster.network(DEFAULT_PROFILE);

@@ -32,8 +32,8 @@ export function setupsOf(lab: SimulatedLab): Setup[] {
 }
 
 /**
- * The setup whose envelope limits the steering of a scenario: its own, or else that of the nearest
- * part from its own on that has the same kinds of nodes.
+ * The setup whose envelope limits the steering of a scenario: its own, or else that of the first
+ * part, starting at its own, that has the same kinds of nodes.
  */
 export function setupFor(lab: SimulatedLab, id: string, seed: number): Setup | undefined {
   const scenario = findScenario(lab, id);

@@ -1,5 +1,5 @@
 /**
- * A cluster whose nodes stand still. Messages wait until they are delivered, disks finish by
+ * A cluster that is stepped manually. Messages wait until they are delivered, disks finish by
  * themselves, and time passes only on request. Where the lab declares independent clocks, the clock
  * of a node stops, too, unless it is that node's turn.
  */
@@ -18,7 +18,9 @@ const TICK_MS = 1;
 const DISK_WAIT_MS = 100;
 /** How long a step waits for something to happen. */
 export const STEP_TIMEOUT_MS = 10_000;
-/** Messages that are let go at the end must arrive before the contract says that faults are over. */
+/**
+ * Messages that are released at the end must arrive before the contract says that faults are over.
+ */
 const DEADLINE_MARGIN_MS = 200;
 
 /** Thrown when a step cannot be done. The message says why. */
@@ -98,7 +100,7 @@ export class SteeredCluster {
 
   deliver(message: InterceptedMessage): void {
     this.held.remove(message);
-    this.pass(TICK_MS);
+    this.advance(TICK_MS);
     message.arrive();
     this.#awaitDisks();
   }
@@ -111,19 +113,19 @@ export class SteeredCluster {
   /** Ends a step, so that no operation of the next one is concurrent with what it has completed. */
   settle(): void {
     this.#awaitDisks();
-    this.pass(TICK_MS);
+    this.advance(TICK_MS);
   }
 
   #awaitDisks(): void {
-    this.pass(0);
-    this.pass(DISK_WAIT_MS, () => this.control.areDisksIdle);
+    this.advance(0);
+    this.advance(DISK_WAIT_MS, () => this.control.areDisksIdle);
   }
 
   /**
    * Advances the time of the cluster by `ms`, or until a condition holds. Returns whether it does.
    * @throws {ImpossibleStep} when the contract promises that all faults are over by then
    */
-  pass(ms: number, until: () => boolean = () => false): boolean {
+  advance(ms: number, until: () => boolean = () => false): boolean {
     const leftMs = Math.max(0, this.#deadlineMs - this.cluster.nowMs);
     if (this.cluster.runUntil(until, Math.min(ms, leftMs))) return true;
     if (ms <= leftMs) return false;
@@ -151,15 +153,15 @@ export class SteeredCluster {
       ].join();
     const before = fingerprint();
     return this.withClocksOf(nodes, () =>
-      this.pass(STEP_TIMEOUT_MS, () => fingerprint() !== before),
+      this.advance(STEP_TIMEOUT_MS, () => fingerprint() !== before),
     );
   }
 
-  /** Like {@link pass}, but all clocks run, and the network delivers as usual. */
+  /** Like {@link advance}, but all clocks run, and the network delivers as usual. */
   runFreely(ms: number, until?: () => boolean): boolean {
     this.control.intercept(undefined);
     this.held.release();
-    const holds = this.withClocksOf(this.names, () => this.pass(ms, until));
+    const holds = this.withClocksOf(this.names, () => this.advance(ms, until));
     this.control.intercept(this.held);
     return holds;
   }

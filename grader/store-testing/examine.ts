@@ -8,11 +8,11 @@ import { Recorder } from './recorder.ts';
 
 export type Recorded = RecordedHistory | Recorder;
 
-export type Examination = Omit<HistoryPageOptions, 'title'>;
+export type JudgedHistory = Omit<HistoryPageOptions, 'title'>;
 
 const showMs = (ms: number) => `${ms.toFixed(3)} ms`;
 
-export function examine(recorded: Recorded, claim: Claim): Examination {
+export function judgeRecorded(recorded: Recorded, claim: Claim): JudgedHistory {
   const question =
     recorded instanceof Recorder
       ? questionOf(recorded.history, { showTime: showMs, ...claim })
@@ -21,10 +21,10 @@ export function examine(recorded: Recorded, claim: Claim): Examination {
   return { question, judgement: judgeQuestion(question), annotations };
 }
 
-export async function pageOf(examination: Examination, title: string): Promise<string> {
+export async function pageOf(judged: JudgedHistory, title: string): Promise<string> {
   // The page is bundled by esbuild, which a test that passes need not load.
   const { buildHistoryPage } = await import('../viewer/history/page.ts');
-  return buildHistoryPage({ ...examination, title });
+  return buildHistoryPage({ ...judged, title });
 }
 
 /** Judges a history, and returns its page as one self-contained HTML document. */
@@ -33,5 +33,5 @@ export async function drawHistory(
   claim: Claim,
   { title = 'history' }: { readonly title?: string } = {},
 ): Promise<string> {
-  return pageOf(examine(history, claim), title);
+  return pageOf(judgeRecorded(history, claim), title);
 }

@@ -10,7 +10,7 @@ import type { Claim, NamedClaim, ObjectClaim } from '../checkers/claim.ts';
 import type { JudgeOptions } from '../checkers/judgement.ts';
 import { writeAtomically } from '../os/files.ts';
 import { plural } from '../results/text.ts';
-import { type Examination, examine, pageOf, type Recorded } from './examine.ts';
+import { type JudgedHistory, judgeRecorded, pageOf, type Recorded } from './examine.ts';
 import { Recorder } from './recorder.ts';
 
 interface PageOption {
@@ -58,18 +58,18 @@ function match(
   { html, ...claim }: Claim & PageOption,
 ) {
   const { isNot, currentTestName = 'history' } = context;
-  const examination = examine(received, claim);
-  const { verdict, summary, lines } = examination.judgement;
+  const judged = judgeRecorded(received, claim);
+  const { verdict, summary, lines } = judged.judgement;
   const isMet = verdict === (isNot ? 'violated' : 'ok');
   const file = html ?? (!isMet && defaultFile(context));
-  const hasPage = file !== false && savePage(file, examination, currentTestName);
+  const hasPage = file !== false && savePage(file, judged, currentTestName);
   const message = () =>
     [
       isNot
         ? `expected a violation, but the history is ${summary.replace(/^ok: /, 'ok; ')}`
         : summary,
       ...lines,
-      ...(verdict === 'undecided' ? adviceFor(examination, received) : []),
+      ...(verdict === 'undecided' ? adviceFor(judged, received) : []),
       ...(hasPage ? [`  Page: ${file}`] : []),
     ].join('\n');
   return { pass: isNot ? !isMet : isMet, message };
@@ -83,16 +83,16 @@ function defaultFile({ currentTestName = 'history', testPath }: MatcherContext) 
 }
 
 /** Returns false outside of a test, where nothing would wait for the page. */
-function savePage(file: string, examination: Examination, title: string): boolean {
+function savePage(file: string, judged: JudgedHistory, title: string): boolean {
   try {
-    onTestFinished(async () => writeAtomically(file, await pageOf(examination, title)));
+    onTestFinished(async () => writeAtomically(file, await pageOf(judged, title)));
     return true;
   } catch {
     return false;
   }
 }
 
-function adviceFor({ judgement: { grounds } }: Examination, received: Recorded): string[] {
+function adviceFor({ judgement: { grounds } }: JudgedHistory, received: Recorded): string[] {
   const isAtLimit =
     (grounds.type === 'limit' && grounds.steps > 0) ||
     (grounds.type === 'isolation' && grounds.result.undecided.stepsMax !== undefined);

@@ -9,17 +9,17 @@ import type { OpenResult } from './open.ts';
 import { editableFiles, lookalikeOf, misnamedFile } from './skeleton.ts';
 import { isArchive, isZip } from './zip.ts';
 
-export type Mistake = Exclude<OpenResult, { type: 'found' | 'unclear' }>;
+export type SubmissionMistake = Exclude<OpenResult, { type: 'found' | 'unclear' }>;
 
 /** A hand-in that is not the lab, and earns 0 points. */
-export interface MistakenSubmission {
+export interface InvalidSubmission {
   readonly lab: Lab;
   readonly mistake: BuildProblem;
   readonly notes?: readonly string[];
 }
 
 /** The lab that a hand-in was probably meant for, if only one fits its names. */
-export function guessLab(mistake: Mistake, labs: readonly Lab[]): Lab | undefined {
+export function guessLab(mistake: SubmissionMistake, labs: readonly Lab[]): Lab | undefined {
   if (mistake.type === 'twice') return labs.find(({ slug }) => slug === mistake.lab);
   if (mistake.type === 'other') return undefined;
   const files = mistake.type === 'none' ? mistake.files : [mistake.name];
@@ -33,11 +33,11 @@ export function guessLab(mistake: Mistake, labs: readonly Lab[]): Lab | undefine
 export interface MistakeContext {
   /** The lab that the report is about. */
   readonly lab: Lab;
-  /** Whether that lab only stands in, as nothing tells which one was meant. */
+  /** Whether that lab is only a fallback, because the intended one is unknown. */
   readonly isStandIn?: boolean;
 }
 
-export function describeMistake(mistake: Mistake, context: MistakeContext): BuildProblem {
+export function describeMistake(mistake: SubmissionMistake, context: MistakeContext): BuildProblem {
   const { lab } = context;
   switch (mistake.type) {
     case 'bad-zip':
@@ -61,7 +61,7 @@ export function describeMistake(mistake: Mistake, context: MistakeContext): Buil
 }
 
 function describeNothingFound(
-  { files, links, isWorkspace }: Extract<Mistake, { type: 'none' }>,
+  { files, links, isWorkspace }: Extract<SubmissionMistake, { type: 'none' }>,
   { lab, isStandIn = false }: MistakeContext,
 ): BuildProblem {
   const lacks = `the submission ${isStandIn ? 'holds no lab' : `has no ${lab.entry}`}`;

@@ -37,7 +37,7 @@ interface LocatedStub extends Stub {
 export async function describeNeededStubs(search: StubSearch): Promise<string | undefined> {
   const due = dueStubs(search);
   const needed =
-    due.length > 0 && search.runProbed ? await thoseThatRan(due, search.runProbed) : due;
+    due.length > 0 && search.runProbed ? await executedStubs(due, search.runProbed) : due;
   if (needed.length === 0) return undefined;
   const lines = needed.slice(0, STUBS_SHOWN).map(({ file, line, name, todos: [todo] }) => {
     const what = name === undefined ? `${todo?.line}: the file` : `${line}: ${name}`;
@@ -67,7 +67,7 @@ function dueStubs({ scenario, scenarioIds, earnedByScenario, files }: StubSearch
 }
 
 /** Repeats the run with a probe in each stub. A stub that is a whole file always counts. */
-async function thoseThatRan(
+async function executedStubs(
   stubs: readonly LocatedStub[],
   runProbed: NonNullable<StubSearch['runProbed']>,
 ): Promise<readonly LocatedStub[]> {

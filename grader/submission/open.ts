@@ -1,6 +1,6 @@
 /**
  * Finds the submissions in whatever a student handed in: a folder, a zip file, or a folder that
- * holds zip files. Zip files are unpacked only if no lab lies in the open.
+ * holds zip files. Zip files are unpacked only if no lab is found outside them.
  */
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';

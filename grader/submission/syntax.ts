@@ -4,7 +4,7 @@ import { type AnyNode, Parser } from 'acorn';
 
 const TypeScriptParser = Parser.extend(tsPlugin());
 
-/** A node, with the way to it. */
+/** A node, with its ancestors. */
 export interface Path {
   readonly node: AnyNode;
   readonly parent: Path | undefined;

@@ -153,7 +153,7 @@ class SwarmRun {
     for (const { afterRecovery } of this.#options.clauses) afterRecovery?.(this.#cluster);
   }
 
-  /** Shrinking moves steps forward, but the lab may need its time to start. */
+  /** Shrinking moves steps earlier, but the lab may need time to start. */
   #awaitStart(): void {
     const { nowMs } = this.#cluster;
     if (nowMs < this.#startMs) this.#cluster.run(this.#startMs - nowMs);

@@ -9,12 +9,12 @@ import { containsRequest, isAccepted, isOk, requestIn } from './store-requests.t
 import { type AppliedStep, type ClientCall, hasEffect, type StoreTrace } from './store-trace.ts';
 
 /** A step that looks wrong, with the question that it raises. */
-interface Suspicion {
+interface SuspectStep {
   readonly atMs: number;
   readonly lookAt: string;
 }
 
-type Cause = (store: StoreTrace, call: ClientCall) => Suspicion | undefined;
+type CauseDetector = (store: StoreTrace, call: ClientCall) => SuspectStep | undefined;
 
 const WRITES = new Set(['put', 'append', 'cas']);
 
@@ -31,7 +31,7 @@ const acceptedRequests = (store: StoreTrace, call: ClientCall) =>
     .filter((request) => isAccepted(request) && kindOf(request.args) === call.method);
 
 /** Detects a client that resolves without an ok, or sends something other than it was asked. */
-const wrongRequests: Cause = (store, call) => {
+const wrongRequests: CauseDetector = (store, call) => {
   const { client, method, returnAtMs } = call;
   const requests = store.requestsOf(call);
   const usesOwnRpcs = requests.some(({ args }) => requestIn(args) === undefined);
@@ -52,7 +52,7 @@ const wrongRequests: Cause = (store, call) => {
 };
 
 /** Detects a write whose number changes between attempts, or is not above the client's last. */
-const wrongNumber: Cause = (store, call) => {
+const wrongNumber: CauseDetector = (store, call) => {
   const [first, ...retries] = acceptedRequests(store, call);
   if (call.method === 'get' || first === undefined) return undefined;
   const seq = seqOf(first);
@@ -74,7 +74,7 @@ const wrongNumber: Cause = (store, call) => {
 };
 
 /** Detects an acknowledged write whose first log entry is missing or has no effect. */
-const lostWrite: Cause = (store, call) => {
+const lostWrite: CauseDetector = (store, call) => {
   const answered = acceptedRequests(store, call).find(isOk);
   if (call.method === 'get' || answered?.reply === undefined) return undefined;
   const { to, args, atMs, reply } = answered;
@@ -112,7 +112,7 @@ function mustChangeKey(store: StoreTrace, call: ClientCall): boolean {
 }
 
 /** Detects a duplicate request in the log that is executed again or answered differently. */
-const duplicatedWrite: Cause = (store, call) => {
+const duplicatedWrite: CauseDetector = (store, call) => {
   const requests = acceptedRequests(store, call);
   const [request] = requests;
   if (call.method === 'get' || request === undefined || !store.canReadLogOf(request.to, call))
@@ -192,7 +192,7 @@ function likelyCauseOf(
 }
 
 /** Detects a get that is answered from a state that changed while the get was waiting. */
-const staleRead: Cause = (store, call) => {
+const staleRead: CauseDetector = (store, call) => {
   const answered = acceptedRequests(store, call).findLast(isOk);
   if (call.method !== 'get' || answered?.reply === undefined) return undefined;
   const { to, arrivedMs = 0, reply } = answered;

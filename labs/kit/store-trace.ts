@@ -174,8 +174,8 @@ export class StoreTrace {
   }
 
   /**
-   * Whether the requests in the log of this node's group can be told, one in an entry. If not, an
-   * entry of this call that seems to be missing proves nothing.
+   * Whether the requests in the log of this node's group can be identified, one per entry. If not,
+   * an entry of this call that seems to be missing proves nothing.
    */
   canReadLogOf(node: NodeId, { args: [key] }: ClientCall): boolean {
     const commands = this.entries.flatMap((entry) =>

@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { execa } from 'execa';
 import type { Job, JobResult } from './job.ts';
 
-/** No job takes half as long, so one that does hangs. */
+/** A job that runs this long has hung: the slowest takes less than half of it. */
 const HANG_MS = 60 * 60_000;
 const TAIL_CHARACTERS = 4000;
 
@@ -18,7 +18,7 @@ export interface ExecuteOptions {
 
 const runningGroups = new Set<number>();
 
-/** Ends the jobs that are running, with all that they have started. */
+/** Ends the jobs that are running, and their child processes. */
 export function killRunningJobs(): void {
   for (const pid of runningGroups) killGroup(pid);
 }

@@ -1,4 +1,4 @@
-/** What CI runs, and what comes of it. */
+/** CI jobs and their results. */
 
 /** One command that passes or fails. */
 export interface Job {
@@ -18,14 +18,15 @@ export interface Job {
  */
 export interface Suite extends Job {
   readonly inputs: Inputs;
-  /** The command with other seeds, for time that is left. Absent where nothing is random. */
+  /** The command with fresh seeds, run if CI has spare time. Absent where nothing is random. */
   readonly reseeded?: (firstSeed: number) => string;
 }
 
 /** All that the outcome of a suite depends on. */
 export interface Inputs {
   /**
-   * Each stands for its definition, skeleton and solutions, and for what of the grader it runs on.
+   * Each stands for its definition, skeleton and solutions, and for the parts of the grader that it
+   * runs on.
    */
   readonly labs?: readonly string[];
   /** Files and folders, from the root of the repository. */

@@ -22,9 +22,9 @@ import { formatResult, summarize } from './summary.ts';
 
 /** Fresh seeds stop this long after the start, so that a small change lands within half an hour. */
 const RESEEDED_UNTIL_MS = 24 * 60_000;
-/** Due suites stop then, and are named. */
+/** The deadline for due suites. The summary lists the unfinished ones. */
 const DUE_UNTIL_MS = 65 * 60_000;
-/** Second runs stop then. With the installation, CI stays within 90 minutes. */
+/** The deadline for retries. With the installation, CI stays within 90 minutes. */
 const RETRY_UNTIL_MS = 82 * 60_000;
 
 const LEDGER_FILE = join(ROOT, '.ci', 'passed.json');

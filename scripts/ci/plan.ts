@@ -15,7 +15,8 @@ const contractTestOf = ({ slug }: Lab) => `tests/contract/${slug}.test.ts`;
 const NODE_VERSIONS = [22, 24, 26];
 
 /**
- * These start so slowly that every run tries one scenario, and their jars are fetched on first use.
+ * These start so slowly that the fixed job runs only one scenario, and their jars are fetched on
+ * first use.
  */
 const isFromMaven = ({ on }: ServerLab) => on === 'kafka' || on === 'cassandra';
 
@@ -82,7 +83,7 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
   return [
     ...simulated.map(contractSuite),
     ...simulated.map(soundnessSuite),
-    // Every run has tried the whole reference of the others.
+    // For labs not from Maven, the fixed jobs already run the whole reference.
     ...onServers.map((lab) =>
       serverSuite('variants', isFromMaven(lab) ? 'reference,variants' : 'variants')(lab),
     ),

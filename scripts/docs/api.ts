@@ -45,7 +45,7 @@ export function clusterMembers(): string {
 function callOf({ name, signature }: Declaration): string {
   if (signature.startsWith('readonly ')) return name;
   let parameters = signature.slice(signature.indexOf('(') + 1).replaceAll('=>', '');
-  // The types of parameters have parameters and members of their own, which go first.
+  // The types of parameters have parameters and members of their own, so strip those first.
   const innermost = /\([^()]*\)|\{[^{}]*\}|<[^<>]*>/g;
   while (parameters.search(innermost) >= 0) parameters = parameters.replaceAll(innermost, '');
   const names = [...parameters.matchAll(/(?:^|,)\s*([.\w]+\??):/g)].map(([, word]) => word);

@@ -51,7 +51,7 @@ function limitsTable(): string {
   );
 }
 
-/** What hostile submissions do that is prevented from this level on, and how each ends. */
+/** The attacks that this level is the first to stop, and the outcome of each. */
 function hostileTable(level: Isolation): string {
   const describeOutcome = (end: ExpectedOutcome): string => {
     if (end.as === 'honest') return 'it has no effect';

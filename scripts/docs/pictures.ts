@@ -16,7 +16,7 @@ interface Picture {
   /** Lab, scenario, mutant. */
   readonly of: readonly [string, string, string];
   readonly colorScheme: 'light' | 'dark';
-  /** Pressed once the page is there. */
+  /** Pressed once the page has loaded. */
   readonly keys?: readonly string[];
 }
 

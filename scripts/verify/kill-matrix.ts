@@ -121,7 +121,7 @@ async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCe
   return { rows, rerun: new Set(tasks.map(({ name }) => name)) };
 }
 
-/** Says which cells the options leave to the file. */
+/** Decides, from the options, which cells are read from the file instead of being run. */
 function knownCellsOf(
   lab: SimulatedLab,
   names: readonly string[],
@@ -153,7 +153,7 @@ function syncFile(lab: SimulatedLab, rows: readonly MatrixRow[]): boolean {
   return options.update;
 }
 
-/** Returns whether the lab meets all bars. */
+/** Returns whether the lab meets all thresholds. */
 async function checkLab(lab: SimulatedLab, all: readonly Mutant[]): Promise<boolean> {
   const names = all.map(({ name }) => name);
   const selected =

@@ -1,8 +1,8 @@
 /**
  * How reliably grading finds each mutant: 20 sets of seeds, each as large as grading uses, on the
- * scenario that the mutant names. ▲ In outages, each wrong repair and each look-alike fails in at
- * least 95 % of the sets. Exits with 1 if one does not.
- * `npm run seed-sets [-- --lab SLUG --sets 20 --mutant NAME]`
+ * scenario that the mutant names. In outages, each wrong repair and each wrong trigger must fail in
+ * at least 95 % of the sets. Exits with 1 if one does not. `npm run seed-sets [-- --lab SLUG --sets
+ * 20 --mutant NAME]`
  */
 import { runTasks } from '../../grader/authoring/bulk-runs.ts';
 import { outages } from '../../grader/lab/catalog.ts';
@@ -27,7 +27,7 @@ async function main(): Promise<void> {
   for (const { slug, load, mutants } of outages) {
     if (!slugs.has(slug)) continue;
     const lab = await load();
-    // On real servers a seed is a variant, not chance: npm run servers runs all of them.
+    // On real servers a seed selects a fixed case: npm run servers runs all of them.
     if (!isSimulated(lab)) continue;
     const scenarios = scenariosOf(lab);
     const all = (await mutants()).filter(({ equivalent }) => equivalent === undefined);

@@ -47,7 +47,8 @@ function Shell() {
   const route = useRoute();
   const routeInLab = route && 'lab' in route ? route : undefined;
   const lab = course.labs.find(({ slug }) => slug === routeInLab?.lab);
-  // The last lab stays open behind other pages, with its results, its editor and its place.
+  // The last lab stays open behind other pages, with its results, its editor and its scroll
+  // position.
   const [openLab, setOpenLab] = useState(lab);
   if (lab !== undefined && lab !== openLab) setOpenLab(lab);
   const shownLab = lab ?? openLab;

@@ -69,7 +69,7 @@ function Document({ route }: { readonly route: DocumentRoute }) {
   const page = useLoading(() => fetchContent<Page>(CONTENT_PATHS.document(route.path)), []);
   return (
     <ScrollPane label="Page" class="reading">
-      <Loaded from={page}>{({ html }) => <Prose html={html} place={route} />}</Loaded>
+      <Loaded from={page}>{({ html }) => <Prose html={html} scrollTarget={route} />}</Loaded>
     </ScrollPane>
   );
 }

@@ -1,4 +1,4 @@
-/** Small signs of progress. Each has a shape and a name of its own, so colour is never needed. */
+/** Status icons. Each has a shape and a name of its own, so colour is never needed. */
 
 const MARKS = {
   passed: 'M4.8 8.3 7 10.5l4.2-4.8',
@@ -20,7 +20,7 @@ export function Mark({ kind, label = kind }: { readonly kind: MarkKind; readonly
   );
 }
 
-/** A bar that repeats a figure beside it. */
+/** A decorative progress bar for the number shown next to it. */
 export function Meter({ value, max }: { readonly value: number; readonly max: number }) {
   return (
     <span class="meter" aria-hidden="true">

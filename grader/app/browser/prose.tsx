@@ -6,15 +6,15 @@ import type { Html } from '../course.ts';
 interface ProseProps {
   readonly html: Html;
   /** Each new object scrolls to its section, if it names one. */
-  readonly place?: { readonly section?: string | undefined } | undefined;
+  readonly scrollTarget?: { readonly section?: string | undefined } | undefined;
 }
 
-export function Prose({ html, place }: ProseProps) {
+export function Prose({ html, scrollTarget }: ProseProps) {
   const element = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
-    if (place?.section === undefined) return;
-    const selector = `[data-section="${CSS.escape(place.section)}"]`;
+    if (scrollTarget?.section === undefined) return;
+    const selector = `[data-section="${CSS.escape(scrollTarget.section)}"]`;
     element.current?.querySelector(selector)?.scrollIntoView();
-  }, [html, place]);
+  }, [html, scrollTarget]);
   return <div ref={element} class="prose" dangerouslySetInnerHTML={{ __html: html }} />;
 }

@@ -1,4 +1,4 @@
-/** A region that scrolls by itself, and that keys scroll as soon as it is shown. */
+/** A scrollable region. It takes the focus when shown, so that the keyboard can scroll it. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 

@@ -1,5 +1,5 @@
 /**
- * The packages that only a site needs. They have 40 MB, so the course does not depend on them, and
+ * The packages that only a site needs. They take 40 MB, so the course does not depend on them, and
  * `lab site` asks for them.
  */
 import { existsSync, readdirSync } from 'node:fs';
@@ -55,7 +55,7 @@ export function packageFolderOf(name: string): string {
   return folder;
 }
 
-/** The licences of the course and of all packages whose code a site passes on. */
+/** The licences of the course and of all packages whose code a site redistributes. */
 export function licenceText(): string {
   const names = new Set([...SITE_PACKAGES, ...OTHER_BUNDLED_PACKAGES]);
   const sections = [`Faultlab\n\n${readText(join(ROOT, 'LICENSE'))}`];

@@ -22,7 +22,7 @@ export interface BaselineJob {
   readonly type: 'baseline';
   readonly lab: string;
   readonly edit: Mutant['edit'];
-  /** Further edits, which add the probes of `coverage.ts`. */
+  /** Further edits, which add the probes of `submission/probes.ts`. */
   readonly probes: Mutant['edit'];
   readonly runs: readonly Run[];
 }
@@ -70,7 +70,7 @@ function tryToOpen(
   });
 }
 
-/** Runs the program with probes. Where that does not pass, the program as it is decides. */
+/** Runs the program with probes. A run that does not pass is repeated without them. */
 export async function runBaseline(job: BaselineJob): Promise<BaselineRun[]> {
   const lab = asSimulated(await loadLab(job.lab));
   const baseline: BaselineRun[] = [];

@@ -1,7 +1,7 @@
 /**
- * Reads `survivors.txt`, in which an author says why mutants that pass are harmless. A reason is a
- * line at the margin. The keys of the mutants that it explains follow, indented, up to an empty
- * line. Lines that begin with `#` are comments.
+ * Reads `survivors.txt`, in which an author says why mutants that pass are harmless. A reason is an
+ * unindented line. The keys of the mutants that it explains follow, indented, up to an empty line.
+ * Lines that begin with `#` are comments.
  */
 
 export interface SurvivorEntry {

@@ -19,7 +19,7 @@ import {
 import { asUnconstrained, minimizeCore, type ViolatingCore } from './core.ts';
 import { matchPattern, type PatternContext } from './patterns.ts';
 import { staleReadCore } from './stale-read.ts';
-import { describeOperation, drawTimeline, type Wording } from './timeline.ts';
+import { describeOperation, drawTimeline, type OperationFormat } from './timeline.ts';
 import { modelStartingAfter, windowCore } from './window.ts';
 
 export interface Contradiction<Input = unknown, Output = unknown> {
@@ -82,9 +82,9 @@ export function explainViolation<State, Input, Output>(
   return { ...match, legalIf, core: drawn, picture: drawTimeline(context, drawn) };
 }
 
-/** Words the proof of a direct method. */
+/** Formats the proof of a direct method. */
 export function explainProof<Input, Output>(
-  wording: Wording<Input, Output>,
+  wording: OperationFormat<Input, Output>,
   { pattern, culprit, witnesses, sentence }: Proof<Input, Output>,
 ): Contradiction<Input, Output> {
   const operations = [...witnesses, culprit].sort(byCall);

@@ -5,7 +5,7 @@ import { type History, knownOutput, type Operation } from '../history.ts';
 export const OPERATIONS_DRAWN_MAX = 9;
 const PICTURE_WIDTH = 78;
 
-export interface Wording<Input, Output> {
+export interface OperationFormat<Input, Output> {
   readonly model: { describe(input: Input, output: Output | undefined): string };
   readonly formatTime: (time: number) => string;
 }
@@ -22,7 +22,7 @@ export function shortenOperation(description: string, length: number): string {
 
 /** Formats an operation as in `c1's get x → 3 at 1.204 s`. */
 export function describeOperation<I, O>(
-  { model, formatTime }: Wording<I, O>,
+  { model, formatTime }: OperationFormat<I, O>,
   operation: Operation<I, O>,
 ): string {
   const { client, input, output, outcome, returnAt, callAt } = operation;
@@ -32,7 +32,7 @@ export function describeOperation<I, O>(
 
 /** Draws one lane for each client, with time from left to right, and a numbered legend. */
 export function drawTimeline<I, O>(
-  { model, formatTime }: Wording<I, O>,
+  { model, formatTime }: OperationFormat<I, O>,
   core: { readonly operations: History<I, O>; readonly culprit: Operation<I, O> },
 ): string[] {
   const drawn = core.operations.slice(-OPERATIONS_DRAWN_MAX);

@@ -7,7 +7,7 @@
  */
 import { HistoryError } from './form.ts';
 
-export interface Stamped {
+export interface EventPosition {
   readonly line: number;
   readonly index?: unknown;
   readonly time?: unknown;
@@ -41,7 +41,7 @@ export class EventOrder {
   readonly #completed = new Maximum();
 
   /** Returns the time before which the operation cannot have completed. @throws {HistoryError} */
-  invoke(event: Stamped): number {
+  invoke(event: EventPosition): number {
     this.#checkIndex(event);
     const time = numberOf(event.time);
     this.#invoked.add(time, event.line);
@@ -49,7 +49,7 @@ export class EventOrder {
   }
 
   /** @throws {HistoryError} */
-  complete(event: Stamped, notBefore: number): void {
+  complete(event: EventPosition, notBefore: number): void {
     this.#checkIndex(event);
     const time = numberOf(event.time);
     if (
@@ -62,7 +62,7 @@ export class EventOrder {
     this.#completed.add(time, event.line);
   }
 
-  #checkIndex(event: Stamped): void {
+  #checkIndex(event: EventPosition): void {
     const index = numberOf(event.index);
     if (index < this.#index.value) throw runsBackwards('index', event, this.#index.line);
     this.#index.add(index, event.line);
@@ -70,13 +70,17 @@ export class EventOrder {
 }
 
 /** Without invocations, only the order of each process counts. @throws {HistoryError} */
-export function requireProcessOrder(previous: Stamped, event: Stamped): void {
+export function requireProcessOrder(previous: EventPosition, event: EventPosition): void {
   for (const field of ['index', 'time'] as const)
     if (numberOf(event[field]) < numberOf(previous[field]))
       throw runsBackwards(field, event, previous.line);
 }
 
-function runsBackwards(field: 'index' | 'time', event: Stamped, laterLine: number): HistoryError {
+function runsBackwards(
+  field: 'index' | 'time',
+  event: EventPosition,
+  laterLine: number,
+): HistoryError {
   return new HistoryError(
     event.line,
     `:${field} ${event[field]} is before that of line ${laterLine}; expected the events in the order in which they happened`,

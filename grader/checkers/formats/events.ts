@@ -5,11 +5,11 @@
  */
 import { countWhile } from '../lists.ts';
 import { canonicalJson, quote, truncate } from '../value.ts';
-import { EventOrder, requireProcessOrder, type Stamped } from './event-order.ts';
+import { EventOrder, type EventPosition, requireProcessOrder } from './event-order.ts';
 import { HistoryError } from './form.ts';
 import type { Annotation, RawOperation, Recording } from './recording.ts';
 
-export interface LogEvent extends Stamped {
+export interface LogEvent extends EventPosition {
   readonly type: string;
   /** Undefined if the file names no process. */
   readonly process?: unknown;
@@ -124,7 +124,8 @@ export class EventPairer {
       answered: undefined,
       outcome: 'unknown',
       callAt: at,
-      // Infinity would make V8 box this field in all operations, so `finish` sets it where it stays.
+      // Infinity would make V8 box this field in all operations, so `finish` sets it only on
+      // indeterminate ones.
       returnAt: at,
     };
     this.#operations.push(process.pending);

@@ -95,7 +95,7 @@ export class HistoryReader {
       : new LogParser(this.#events);
   }
 
-  /** A log may begin with anything, so only the lack of events shows that a text is none. */
+  /** A log may begin with anything, so only the lack of events shows that a text is not a log. */
   #requireKnownFormat(): void {
     if (!(this.#parser instanceof LogParser) || this.#parser.hasEvents) return;
     const [line = ''] = this.#sample.slice(0, 60).split(/[\r\n]/);

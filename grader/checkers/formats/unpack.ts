@@ -9,7 +9,7 @@ import { HistoryError } from './form.ts';
 import { operationOf } from './reader.ts';
 import type { RawOperation } from './recording.ts';
 
-/** The operations of a program as if they were read from a file, each on the line of its number. */
+/** Converts a program's operations to raw ones, with their 1-based positions as line numbers. */
 export function asVerbatim(history: History): RawOperation[] {
   return history.map(({ client, input, output, outcome, callAt, returnAt }, i) => {
     const span = { client, outcome, callAt, returnAt };
@@ -17,7 +17,9 @@ export function asVerbatim(history: History): RawOperation[] {
   });
 }
 
-/** The operations for a model of one's own. That of a file has the input `{ kind, key, value }`. */
+/**
+ * Converts an operation for a custom model. One from a file gets the input `{ kind, key, value }`.
+ */
 export function asOperation(raw: RawOperation): Operation {
   const { f: kind, key, asked: value, answered, isVerbatim } = raw;
   const input = isVerbatim ? value : { kind, key, value };
@@ -50,7 +52,10 @@ export function unpacked(history: readonly RawOperation[]): readonly RawOperatio
   });
 }
 
-/** The `Model` objects take their results wrapped, and a name may stand for one of those. */
+/**
+ * Unwraps outputs such as `{ value }`, so that a history recorded for a `Model` object also works
+ * with the model's name.
+ */
 function unwrapped(output: unknown): unknown {
   const [name, ...others] = isObject(output) ? Object.keys(output) : [];
   const isWrapper = others.length === 0 && ['value', 'values', 'done'].includes(name ?? '');

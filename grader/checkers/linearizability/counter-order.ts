@@ -22,7 +22,7 @@ const CHOICES_PER_PREFIX = 2000;
 const CHOICES_PER_OPERATION = 1000;
 
 /** The reads of one value. */
-interface Level {
+interface ReadLevel {
   readonly reads: readonly CounterOperation[];
   /** The first return among these and all higher reads. An add that they see was called by then. */
   readonly deadline: number;
@@ -40,7 +40,7 @@ interface Prefix {
 }
 
 interface Gap {
-  readonly level: Level;
+  readonly level: ReadLevel;
   /** What the adds before the level must sum to. */
   readonly difference: number;
   /** The acknowledged adds that were called since the last deadline. */
@@ -95,7 +95,7 @@ export function findCounterOrder(
   return withAddsOfZero([...parts.reverse().flat(), ...unseen.sort(byCall)], operations);
 }
 
-function levelsOf(operations: History<CounterInput, CounterOutput>): Level[] {
+function levelsOf(operations: History<CounterInput, CounterOutput>): ReadLevel[] {
   const byCount = new Map<number, CounterOperation[]>();
   for (const read of operations.filter(isRead).sort(byCall)) addTo(byCount, countOf(read), read);
   let deadline = Number.POSITIVE_INFINITY;
@@ -145,7 +145,9 @@ function choicesAfter(previous: Prefix, { level, difference, arrivals }: Gap): C
 const sumOf = (adds: readonly CounterOperation[], of: (add: CounterOperation) => number) =>
   adds.reduce((sum, add) => sum + of(add), 0);
 
-/** The less stays pending, and the later that must take effect, the better. */
+/**
+ * Prefers choices that leave a smaller sum pending, and then those whose pending adds return later.
+ */
 function bestOf(choices: Choice[], gap: Gap, count: number): Prefix[] {
   const byPending = new Map<string, Prefix>();
   for (const choice of choices.sort((a, b) => a.left - b.left || b.slack - a.slack)) {

@@ -80,7 +80,9 @@ function findReadOutOfBounds(
     acknowledged: new RunningSum(acknowledged, ({ returnAt }) => returnAt),
   };
   const reads = operations.filter(isRead).sort((a, b) => a.returnAt - b.returnAt);
-  /** What a read counted beyond all acknowledged adds that it can have seen. That stays. */
+  /**
+   * A read's excess over all acknowledged adds that it can have seen. Later reads must include it.
+   */
   const surplusOf = (read: CounterOperation) =>
     countOf(read) - sums.acknowledgedBegun.upTo(read.returnAt);
   const highest = runningBest(reads, countOf);

@@ -35,7 +35,7 @@ export function strategyFor(model: Model<unknown, unknown, unknown>): object {
   return { model, direct: uniqueWrites(model) };
 }
 
-/** Whether `grow-only-set.ts` applies, which takes a read for a set and so misses a duplicate. */
+/** Whether `grow-only-set.ts` applies, which treats a read as a set and so misses a duplicate. */
 export function isGrowOnlySet(model: Model<unknown, unknown, unknown>, history: History): boolean {
   const { isGrowingSet, step, initial } = model;
   if (isGrowingSet) return true;

@@ -13,7 +13,7 @@ export type ClientOrder = (typeof ORDERS)[number];
 /** Cycles by the kinds of their edges, worst first. */
 export const CYCLES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
 export type CycleName = (typeof CYCLES)[number];
-type Suffixed<NameOf extends string> = NameOf | `${NameOf}-process` | `${NameOf}-realtime`;
+type Suffixed<Name extends string> = Name | `${Name}-process` | `${Name}-realtime`;
 
 /** Names as in the literature and in Elle. */
 export type AnomalyName =
@@ -31,10 +31,8 @@ export type AnomalyName =
   | 'lost-update';
 
 const SUFFIX = { none: '', session: '-process', realtime: '-realtime' } as const;
-export const suffixed = <NameOf extends string>(
-  name: NameOf,
-  order: ClientOrder,
-): Suffixed<NameOf> => `${name}${SUFFIX[order]}` as Suffixed<NameOf>;
+export const suffixed = <Name extends string>(name: Name, order: ClientOrder): Suffixed<Name> =>
+  `${name}${SUFFIX[order]}` as Suffixed<Name>;
 
 const SI_ANOMALIES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'no-snapshot-order'] as const;
 const withSuffix = (names: typeof SI_ANOMALIES, order: ClientOrder) =>

@@ -18,7 +18,7 @@ import {
 
 type OpenLevel = Pick<VersionOrderQuery, 'isolation' | 'order'> & { readonly level: Level };
 
-/** Strongest first, as one that holds spares the searches for all that it implies. */
+/** Strongest first, because once a level holds, the levels that it implies need no search. */
 const OPEN_LEVELS: readonly OpenLevel[] = [
   { level: 'strict-serializable', isolation: 'serial', order: 'realtime' },
   { level: 'strong-snapshot-isolation', isolation: 'snapshot', order: 'realtime' },

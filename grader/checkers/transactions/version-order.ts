@@ -32,7 +32,7 @@ export interface VersionOrderQuery {
   readonly stepsMax: number;
 }
 
-/** That one segment precedes another. */
+/** A constraint that one segment precedes another. */
 export interface Ordering {
   readonly earlier: Segment;
   readonly later: Segment;

@@ -1,5 +1,5 @@
 /**
- * The WebAssembly instances of one Go program. All that Go remembers is in its memory, so an instance
+ * The WebAssembly instances of one Go program. All of Go's state is in its memory, so an instance
  * whose memory is reset is as good as a new one, and much cheaper.
  */
 import { NodeFailure } from '../protocol.ts';

@@ -22,7 +22,7 @@ const MEMORY_MB_MAX = 256;
 const ARGV_ADDRESS = 4096;
 /** Go refuses a monotonic clock that reads 0. */
 const CLOCK_OFFSET_MS = 1000;
-/** Time stands still in an event, so a program that reads the clock this often waits in vain. */
+/** Time stands still in an event, so a program that reads the clock this often is busy-waiting. */
 const CLOCK_READS_MAX = 300_000;
 const OUTPUT_CHARS_MAX = 100_000;
 

@@ -11,7 +11,7 @@ import { type Fifo, openFifos } from '../../os/fifos.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { NodeFailure } from '../protocol.ts';
 
-/** FIFOs are made ahead, because making any takes a process. */
+/** FIFOs are created in batches, because that requires spawning a process. */
 const FIFOS_PER_BATCH = 32;
 const spareFifos: Fifo[] = [];
 const chunk = Buffer.alloc(64 * 1024);

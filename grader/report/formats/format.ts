@@ -63,7 +63,7 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
   return reports.flatMap((report): ScenarioRow[] => {
     const { problems, points } = report;
     if (problems.length > 0) {
-      const text = sanitize(unbuiltLines(report, style).join('\n'));
+      const text = sanitize(buildFailureLines(report, style).join('\n'));
       const title = isMisplaced(report) ? 'the lab is handed in' : 'the submission builds';
       const failed = { id: '-', title, points, earned: 0 };
       return [{ report, part: '-', ...failed, verdict: 'failed', text }];
@@ -90,7 +90,7 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
 const isMisplaced = ({ problems }: Report) => problems.every(({ where }) => where === '');
 
 /** Formats why nothing of a submission was run. */
-export function unbuiltLines(report: Report, style: Style): string[] {
+export function buildFailureLines(report: Report, style: Style): string[] {
   const [heading = '', ...lines] = problemLines(report.problems, style);
   const { red, bold } = style.colours;
   return [

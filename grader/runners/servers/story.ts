@@ -67,7 +67,7 @@ const kindOf = ({ text }: RecordLine) => text.replace(/ {2}\[.*|"[^"]*"|\d+/gs, 
 const identifiersIn = (text: string) =>
   (text.match(/(?<=")[^"\s][^"]*(?=")|[\w-]*\d[\w-]*/g) ?? []).filter((id) => !/^n\d+$/.test(id));
 
-/** The first request that holds the identifier of the evidence that the fewest requests hold. */
+/** The first request that mentions the rarest of the identifiers in the evidence. */
 function firstAbout(requests: readonly RecordLine[], evidence: string): RecordLine[] {
   const mentions = requests.map((line) => ({ line, identifiers: identifiersIn(line.text) }));
   const [rarest = []] = identifiersIn(evidence)

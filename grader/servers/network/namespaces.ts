@@ -55,7 +55,7 @@ export const nodeInNewNamespace = () => ({
   execArgv: [...unshareFlags(), '--', process.execPath, ...process.execArgv],
 });
 
-/** Wraps a command of another process than the daemon to run where the clients are. */
+/** Wraps a command from outside the daemon to run in the clients' namespace. */
 export function besideClients(daemonPid: number, { file, args }: Command): Command {
   const user = isRoot() ? [] : ['--user', '--preserve-credentials'];
   return {

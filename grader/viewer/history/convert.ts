@@ -4,7 +4,7 @@ import { type History, knownOutput, locationOf, type Operation } from '../../che
 import type { Evidence, Judgement } from '../../checkers/judgement.ts';
 import { addTo } from '../../checkers/lists.ts';
 import type { Model } from '../../checkers/model.ts';
-import type { Question } from '../../checkers/question.ts';
+import type { CheckRequest } from '../../checkers/question.ts';
 import {
   describeTransactionResult,
   formatMicroOperation,
@@ -22,7 +22,7 @@ const STATE_CHARS_MAX = 400;
 
 export interface HistoryPageOptions {
   readonly title: string;
-  readonly question: Question;
+  readonly question: CheckRequest;
   readonly judgement: Judgement<Evidence>;
   readonly annotations: readonly Annotation[];
 }
@@ -50,7 +50,7 @@ function commonSource({ question: { history, claim }, annotations }: HistoryPage
 }
 
 function drawObjects(
-  question: Exclude<Question, { type: 'transactions' }>,
+  question: Exclude<CheckRequest, { type: 'transactions' }>,
   options: HistoryPageOptions,
 ): Drawing {
   const { grounds, lines } = options.judgement;
@@ -116,7 +116,7 @@ function replay(
 }
 
 function drawTransactions(
-  { history }: Extract<Question, { type: 'transactions' }>,
+  { history }: Extract<CheckRequest, { type: 'transactions' }>,
   options: HistoryPageOptions,
 ): Drawing {
   const { grounds } = options.judgement;

@@ -24,7 +24,7 @@ export interface TimelineSource {
 export function timelineOf(source: TimelineSource): [Timeline, ReadonlyMap<Operation, number>] {
   const { key, marks, showTime } = source;
   const drawn = aroundMarks(source);
-  const annotations = nearby(source.annotations, drawn);
+  const annotations = nearbyAnnotations(source.annotations, drawn);
   const times = [
     ...drawn.flatMap(({ callAt, returnAt }) => [callAt, returnAt]),
     ...annotations.map(({ at }) => at),
@@ -67,7 +67,10 @@ function aroundMarks({ operations, operationsMax, marks }: TimelineSource): Hist
 }
 
 /** The annotations during the operations, and the last before them, which may still apply. */
-function nearby(annotations: readonly Annotation[], drawn: History): readonly Annotation[] {
+function nearbyAnnotations(
+  annotations: readonly Annotation[],
+  drawn: History,
+): readonly Annotation[] {
   const from = drawn[0]?.callAt ?? 0;
   const to = drawn.reduce(
     (last, { callAt, returnAt }) => Math.max(last, Number.isFinite(returnAt) ? returnAt : callAt),

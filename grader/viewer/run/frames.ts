@@ -27,7 +27,7 @@ export function framesOf(
 ): PageFrames | undefined {
   const drawn = drawFrames(picture, trace, violation);
   if (drawn.every(({ shapes }) => shapes.length === 0)) return undefined;
-  const [heads, rows] = [new Interned<Shape>(), new Interned<PageFrames['rows'][number]>()];
+  const [heads, rows] = [new Interner<Shape>(), new Interner<PageFrames['rows'][number]>()];
   const frames = drawn.map(({ event, shapes }) => ({
     event: violation !== undefined && event >= violation.index ? event + 1 : event,
     shapes: shapes.map((shape) => ({
@@ -61,7 +61,7 @@ function drawFrames(
   }
 }
 
-class Interned<Value> {
+class Interner<Value> {
   readonly values: Value[] = [];
   readonly #ids = new Map<string, number>();
 

@@ -1,6 +1,6 @@
 /** The numbers of the contract. */
 
-/** On a calm network, a free mutex is held within this time. */
+/** On a healthy network, a free mutex is held within this time. */
 export const FREE_MUTEX_MS = 1000;
 /** Once the network works again, waiting nodes are served and broadcasts delivered within this time. */
 export const RECOVERY_MS = 5000;
@@ -15,6 +15,6 @@ export const DELIVERY_MS = 200;
 export const MAX_OFFSET_MS = 500;
 /** The time by which a call of a store may exceed the wait that its clock requires. */
 export const SLACK_MS = 10;
-/** The longest silence. It outlasts any timeout that somebody would choose. */
+/** The longest wait or partition. It outlasts any timeout that somebody would choose. */
 export const VERY_LONG_MS = 62_000;
 export const HOUR_MS = 3_600_000;

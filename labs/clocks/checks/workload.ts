@@ -24,7 +24,7 @@ export function tickAll(cluster: ClocksCluster): void {
   for (const node of cluster.nodes) tick(cluster, node);
 }
 
-/** Sends a message, and gives it the time to arrive on a calm network. */
+/** Sends a message, and gives it the time to arrive on a healthy network. */
 export function send(cluster: ClocksCluster, from: NodeId, to: NodeId): void {
   cluster.invoke(from, 'send', to);
   cluster.run(25);

@@ -18,14 +18,14 @@ import { SINGLE_SEED } from './seeds.ts';
 
 const BUDGET = { operationsMax: 12, faultsMax: 3, hasTransactions: false };
 
-interface Trial extends Pick<ServerScenario, 'id' | 'title' | 'points' | 'lookAt'> {
+interface ExperimentDefinition extends Pick<ServerScenario, 'id' | 'title' | 'points' | 'lookAt'> {
   /** The name of the submission's function that returns the experiment. */
   readonly experiment: string;
   readonly remember: keyof typeof SESSION_POLICIES;
   readonly claim: Guarantee;
 }
 
-export function defineTrial(trial: Trial): ServerScenario<'etcd'> {
+export function defineTrial(trial: ExperimentDefinition): ServerScenario<'etcd'> {
   const { id, title, points, lookAt } = trial;
   return {
     id,
@@ -38,7 +38,7 @@ export function defineTrial(trial: Trial): ServerScenario<'etcd'> {
   };
 }
 
-async function runTrial(drill: Drill<'etcd'>, trial: Trial): Promise<void> {
+async function runTrial(drill: Drill<'etcd'>, trial: ExperimentDefinition): Promise<void> {
   const experiment = await drill.call<Experiment>(trial.experiment);
   const problem =
     validateExperiment(experiment, trial.experiment, BUDGET) ??
@@ -80,7 +80,7 @@ function whyNotOnEtcd({ faults = [] }: Experiment, name: string): string | undef
 
 function noViolationOnEtcd(
   recorded: ExperimentHistory,
-  { experiment, remember, claim, lookAt }: Trial,
+  { experiment, remember, claim, lookAt }: ExperimentDefinition,
 ): Failure {
   const store = `etcd with clients that remember ${remember}`;
   const failure = {

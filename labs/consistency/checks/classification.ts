@@ -47,7 +47,7 @@ interface Result {
   readonly undecided: Claims;
 }
 
-/** Fails the run, about the time since the examination of this store began. */
+/** Fails the run, with a story that starts when this store's classification began. */
 type Fail = (failure: Failure) => never;
 
 interface ClassificationTask {

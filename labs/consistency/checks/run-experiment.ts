@@ -22,7 +22,7 @@ const LATENCY_MS = 1;
 /** The pause between two operations of one client. */
 const OPERATION_GAP_MS = 1;
 
-/** The shortest and the longest time for which a node keeps a write to itself. */
+/** The shortest and the longest time for which a node delays replicating a write. */
 export const LAG_MIN_MS = 200;
 export const LAG_MAX_MS = 280;
 

@@ -8,7 +8,7 @@ const isNewcomer = (node: NodeId) => node.startsWith('j');
 
 /**
  * Groups of at least two nodes, in which each reaches every other one directly. Each running node
- * founds one, so they may overlap. Newcomers found none, as they do not know each other.
+ * starts one, so they may overlap. Newcomers start none, as they do not know each other.
  */
 export function connectedGroups({ running, areConnected }: Connectivity): NodeId[][] {
   const groups = running

@@ -83,7 +83,7 @@ const nameHistories = () =>
     call('claim', 'name', `account${'abcdefg'.charAt(i)}`),
   ]);
 
-function runStateHistory(cluster: CrdtCluster, { nodes, type, steps }: Cast & StateHistory): void {
+function runStateHistory(cluster: CrdtCluster, { nodes, type, steps }: Roles & StateHistory): void {
   stateChecker(cluster).startOver();
   runHistory(cluster, nodes, steps, {
     operate: (node, operation) => stateActions.operate(cluster, { node, type, ...operation }),
@@ -127,7 +127,7 @@ const editHistories = () => [
   ...textHistories({ initialLength: 0, changes: [1] }, [scope(3, 4, 2), scope(2, 3, 2, 1)]),
 ];
 
-function runTextHistory(cluster: CrdtCluster, history: Cast & TextHistory): void {
+function runTextHistory(cluster: CrdtCluster, history: Roles & TextHistory): void {
   const { nodes, initialLength, steps } = history;
   const replicas = textChecker(cluster);
   replicas.startOver();
@@ -151,11 +151,11 @@ function runTextHistory(cluster: CrdtCluster, history: Cast & TextHistory): void
 // ── Running a history ────────────────────────────────────────────────────────────────────────────
 
 /** The node that plays each replica of a history. */
-interface Cast {
+interface Roles {
   readonly nodes: readonly NodeId[];
 }
 
-interface KeptState {
+interface SavedState {
   readonly of: NodeId;
   readonly atMs: number;
   readonly data: unknown;
@@ -179,7 +179,7 @@ function runHistory<Operation>(
   { operate, snapshot, mergesOldStatesAgain }: Driver<Operation>,
 ): void {
   const wanted = new Set(steps.map((step) => (step.do === 'operate' ? undefined : step.stateOf)));
-  const states = new Map<number | undefined, KeptState>();
+  const states = new Map<number | undefined, SavedState>();
   const lastStepMs = new Map<NodeId, number>();
   const merge = (node: NodeId, stateOf: number | undefined) => {
     const state = states.get(stateOf);

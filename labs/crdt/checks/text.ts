@@ -131,12 +131,12 @@ export class TextChecker {
 }
 
 /** A place in the text of a replica. `where` is a fraction: 0 is its start, and 1 its end. */
-interface Place {
+interface TextPosition {
   readonly node: NodeId;
   readonly where: number;
 }
 
-export interface Typing extends Place {
+export interface Typing extends TextPosition {
   readonly letters: number;
   /** Types the letters one by one instead of pasting them. */
   readonly isKeyByKey?: boolean;
@@ -164,7 +164,7 @@ export const actions = {
       at += piece.length;
     }
   },
-  erase(cluster, { node, where, letters = 1 }: Place & { letters?: number }) {
+  erase(cluster, { node, where, letters = 1 }: TextPosition & { letters?: number }) {
     const replicas = textChecker(cluster);
     const characters = [...replicas.textOf(node)];
     if (characters.length === 0) return;

@@ -66,7 +66,7 @@ export async function rememberIds(
 }
 
 /** A time at which the members are checked. With a `ruleId`, all failures are reported under it. */
-interface Moment {
+interface CheckPhase {
   readonly when: string;
   readonly ruleId?: string;
 }
@@ -74,7 +74,7 @@ interface Moment {
 async function expectMember(
   drill: EtcdDrill,
   node: EtcdServer,
-  { when, ruleId }: Moment,
+  { when, ruleId }: CheckPhase,
 ): Promise<void> {
   const { name, client } = node;
   const serves = {
@@ -124,7 +124,7 @@ async function expectMember(
   });
 }
 
-async function expectMembers(drill: EtcdDrill, moment: Moment): Promise<void> {
+async function expectMembers(drill: EtcdDrill, moment: CheckPhase): Promise<void> {
   await Promise.all(drill.cluster.nodes.map((node) => expectMember(drill, node, moment)));
 }
 

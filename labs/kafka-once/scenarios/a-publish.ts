@@ -185,8 +185,9 @@ async function waitForSuccessor(drill: KafkaDrill, lost: Broker): Promise<void> 
 }
 
 /**
- * Decides where the replicas go if the submission leaves that to Kafka, which would draw lots. Each
- * broker is then the one that is lost in some variant, also the one that a client always asks.
+ * Decides where the replicas go if the submission leaves that to Kafka, which would choose at
+ * random. Each broker is then the one that is lost in some variant, also the one that a client
+ * always asks.
  */
 function placeLeaderBySeed(drill: KafkaDrill): void {
   drill.intercept(({ node, op, args }, perform) => {

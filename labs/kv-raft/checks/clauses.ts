@@ -9,7 +9,7 @@ import type { KvRaftContract } from './types.ts';
 import { ANSWER_WITHIN_MS } from './workload.ts';
 
 const WITH_MAJORITY = 'While a client reaches a connected majority of the servers';
-const WHEN_CALM = 'On a calm network';
+const WITHOUT_FAULTS = 'On a calm network';
 
 export const clauses: readonly SimulatedClause<KvRaftContract>[] = [
   {
@@ -72,12 +72,12 @@ export const clauses: readonly SimulatedClause<KvRaftContract>[] = [
   },
   {
     id: 'slow',
-    when: WHEN_CALM,
+    when: WITHOUT_FAULTS,
     text: `Half of all operations take at most ${MEDIAN_LATENCY_MS} ms, not counting the wait for \`readIndex\`.`,
   },
   {
     id: 'leader-forgotten',
-    when: WHEN_CALM,
+    when: WITHOUT_FAULTS,
     text: 'While the leader stays, an operation takes one request (1.2 on average).',
   },
 ];

@@ -71,7 +71,7 @@ export function startWithLeader(cluster: Cluster<KvRaftContract>) {
 }
 
 /** Lets each client put a value, so that it knows the leader and has a session. Returns the leader. */
-export function introduceClients(cluster: Cluster<KvRaftContract>): NodeId {
+export function warmUpClients(cluster: Cluster<KvRaftContract>): NodeId {
   const workload = kvWorkload(cluster);
   workload.awaitLeader();
   for (const client of cluster.clients) workload.put(client, workload.keys[0]);
@@ -80,7 +80,7 @@ export function introduceClients(cluster: Cluster<KvRaftContract>): NodeId {
 }
 
 /** Cuts a leader and some clients off from everybody else. Returns the other servers. */
-export function strand(
+export function isolateWithClients(
   cluster: Cluster<KvRaftContract>,
   leader: NodeId,
   clients: readonly NodeId[],
@@ -133,17 +133,21 @@ export function rejoinStranded(
   settleSlowClients(cluster);
 }
 
-/** Makes `heir` the leader of three servers, with its memory intact: only its log can win a vote. */
-export function handOver(cluster: Cluster<KvRaftContract>, heir: NodeId, writer: NodeId): void {
+/** Makes `successor` the leader of three servers, with its memory intact: only its log can win a vote. */
+export function transferLeadership(
+  cluster: Cluster<KvRaftContract>,
+  successor: NodeId,
+  writer: NodeId,
+): void {
   const workload = kvWorkload(cluster);
   const leader = workload.awaitLeader();
-  if (leader === heir) return;
-  const [other = ''] = without(cluster.nodes, leader, heir);
+  if (leader === successor) return;
+  const [other = ''] = without(cluster.nodes, leader, successor);
   cluster.crash(other);
   workload.putAndWait(writer, workload.keys[3]);
   cluster.crash(leader);
   cluster.restart(other);
-  workload.awaitLeader([heir, other]);
+  workload.awaitLeader([successor, other]);
   cluster.restart(leader);
 }
 

@@ -17,7 +17,7 @@ export const swarmOver = (envelope: Envelope<KvInput>) =>
     clauses,
     operate: beginSeries,
     targets: leaders,
-    // A client that is cut off with the leader hears what that says after it has been deposed.
+    // A client that is cut off with the leader sees the leader's replies after it has been deposed.
     groups: (cluster) => cluster.clients.map((client) => [...leaders(cluster), client]),
     scale: { startMs: [400], busyMs: [500, 1500, 2500], operations: [6, 15, 30] },
   });

@@ -10,14 +10,14 @@ import { drawOperations, invokeOperation } from '../checks/operations.ts';
 import { expectUnanswered } from '../checks/persistent-faults.ts';
 import { LONG_RUN, RANDOM_A, SCRIPTED } from '../checks/seeds.ts';
 import {
-  introduceClients,
+  isolateWithClients,
   ODD_TEXTS,
   reboot,
   resetClocks,
   settleSlowClients,
   slowClocks,
   startWithLeader,
-  strand,
+  warmUpClients,
 } from '../checks/steps.ts';
 import { operationOf } from '../checks/traffic.ts';
 import type { KvRaftContract } from '../checks/types.ts';
@@ -110,10 +110,10 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     lookAt: 'which server does the next operation ask first?',
     run(cluster) {
       const operate = () => kvWorkload(cluster).runRandomClients(800);
-      const leader = introduceClients(cluster);
+      const leader = warmUpClients(cluster);
       expectOneRequestEach(cluster, operate);
       reboot(cluster, leader);
-      introduceClients(cluster);
+      warmUpClients(cluster);
       expectOneRequestEach(cluster, operate);
       finish(cluster);
     },
@@ -169,7 +169,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     lookAt: 'how long does a client wait when every server has said that it does not lead?',
     run(cluster) {
       const workload = kvWorkload(cluster);
-      introduceClients(cluster);
+      warmUpClients(cluster);
       // Clients reach all servers; servers do not reach one another.
       for (const server of cluster.nodes) cluster.cut(server, without(cluster.nodes, server));
       cluster.run(500);
@@ -250,10 +250,10 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4, c5, c6, c7, c8: writer } = cluster.ids;
       const [x, y, z, unwritten] = workload.keys;
-      const leader = introduceClients(cluster);
+      const leader = warmUpClients(cluster);
       const [oldX, oldY] = [workload.putAndWait(writer, x), workload.putAndWait(writer, y)];
       const stranded = without(cluster.clients, writer);
-      const others = strand(cluster, leader, stranded);
+      const others = isolateWithClients(cluster, leader, stranded);
       // On a slow clock the leader does not resign. On a right one, its timeouts end its waits.
       slowClocks(cluster, cluster.seed % 2 === 1 ? [leader, ...stranded] : stranded);
       const asked = new Map<NodeId, Operation>();

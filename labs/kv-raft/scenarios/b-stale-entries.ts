@@ -7,13 +7,13 @@ import { LATEST_MESSAGE_MS, LONGEST_CLOCK_JUMP_MS, SLOWEST_FSYNC_MS } from '../c
 import { expectConverged, finish } from '../checks/final-checks.ts';
 import { LONG_RUN, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import {
-  handOver,
-  introduceClients,
+  isolateWithClients,
   isRequest,
   rejoinStranded,
   sendLateCopies,
   slowClocks,
-  strand,
+  transferLeadership,
+  warmUpClients,
 } from '../checks/steps.ts';
 import { shortFaultSwarm } from '../checks/swarm.ts';
 import { operationOf } from '../checks/traffic.ts';
@@ -67,7 +67,7 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const { c1, c2 } = cluster.ids;
       const [x] = workload.keys;
-      introduceClients(cluster);
+      warmUpClients(cluster);
       for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: SLOWEST_FSYNC_MS });
       for (const { copyMs, nextMs } of COPY_TIMINGS)
         for (const [first, second] of PAIRS) {
@@ -96,11 +96,11 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4 } = cluster.ids;
       const [x, y, z] = workload.keys;
-      const leader = introduceClients(cluster);
+      const leader = warmUpClients(cluster);
       const arrivalMs = cluster.nowMs + 2 * ANSWER_WITHIN_MS;
       sendLateCopies(cluster, { client: c3, leader, arrivalMs }, () => workload.putAndWait(c3, x));
       const stranded = [c1, c2, c3];
-      const others = strand(cluster, leader, stranded);
+      const others = isolateWithClients(cluster, leader, stranded);
       slowClocks(cluster, [leader, ...stranded]);
       // In the new leader's log, these three meet a no-op, an equal append with an equal number from
       // c4, and an older request of c3.
@@ -133,9 +133,9 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4, c5: writer } = cluster.ids;
       const [x, y, z] = workload.keys;
-      const leader = introduceClients(cluster);
+      const leader = warmUpClients(cluster);
       const stranded = without(cluster.clients, writer);
-      const others = strand(cluster, leader, stranded);
+      const others = isolateWithClients(cluster, leader, stranded);
       workload.append(c1, x);
       workload.invoke(c2, operationOf(cluster, 'cas', y));
       workload.put(c3, z);
@@ -146,7 +146,7 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       cluster.heal();
       cutBetween(cluster, cluster.nodes, stranded);
       expectConverged(cluster);
-      handOver(cluster, leader, writer);
+      transferLeadership(cluster, leader, writer);
       cluster.heal();
       finish(cluster);
     },
@@ -162,7 +162,7 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const [x] = workload.keys;
       const [writer = '', ...clients] = cluster.clients;
-      introduceClients(cluster);
+      warmUpClients(cluster);
       const startMs = cluster.nowMs;
       cluster.filter((message) =>
         isRequest(message) && message.from !== writer

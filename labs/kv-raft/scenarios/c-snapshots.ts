@@ -8,8 +8,7 @@ import { expectConverged, finish } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { LONG_RUN, LONG_SWARM, RANDOM_C, SCRIPTED } from '../checks/seeds.ts';
 import {
-  handOver,
-  introduceClients,
+  isolateWithClients,
   isRequest,
   isSuccessReply,
   ODD_TEXTS,
@@ -17,7 +16,8 @@ import {
   reboot,
   rejoinStranded,
   slowClocks,
-  strand,
+  transferLeadership,
+  warmUpClients,
 } from '../checks/steps.ts';
 import { shortFaultSwarm } from '../checks/swarm.ts';
 import { operationOf } from '../checks/traffic.ts';
@@ -258,9 +258,9 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4: writer } = cluster.ids;
       const [x] = workload.keys;
-      const leader = introduceClients(cluster);
+      const leader = warmUpClients(cluster);
       const stranded = [c1, c2, c3];
-      const others = strand(cluster, leader, stranded);
+      const others = isolateWithClients(cluster, leader, stranded);
       slowClocks(cluster, [leader, ...stranded]);
       workload.append(c1, x);
       workload.invoke(c2, operationOf(cluster, 'cas', randomName(cluster, 'v')));
@@ -282,9 +282,9 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4: writer } = cluster.ids;
       const [x] = workload.keys;
-      const [heir = ''] = without(cluster.nodes, introduceClients(cluster));
+      const [successor = ''] = without(cluster.nodes, warmUpClients(cluster));
       expectConverged(cluster);
-      cluster.isolate(heir);
+      cluster.isolate(successor);
       const key = randomName(cluster, 'v');
       const [first, second] = [workload.newValue(), workload.newValue()];
       executeUnanswered(cluster, c1, operationOf(cluster, 'append', x));
@@ -297,8 +297,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       expectConverged(cluster);
       overwrite(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
       // In half of the runs, it also restores a snapshot that it has made of a restored state.
-      if (cluster.seed % 2 === 0) reboot(cluster, heir);
-      handOver(cluster, heir, writer);
+      if (cluster.seed % 2 === 0) reboot(cluster, successor);
+      transferLeadership(cluster, successor, writer);
       cluster.heal();
       finish(cluster);
     },

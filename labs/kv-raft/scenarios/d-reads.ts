@@ -8,7 +8,7 @@ import { SLOWEST_CLOCK_RATE } from '../checks/envelope.ts';
 import { finish } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { RANDOM_D, SCRIPTED, SCRIPTED_RACES, SWARM } from '../checks/seeds.ts';
-import { introduceClients, reboot, resetClocks, startWithLeader } from '../checks/steps.ts';
+import { reboot, resetClocks, startWithLeader, warmUpClients } from '../checks/steps.ts';
 import { shortFaultSwarm } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
@@ -50,7 +50,7 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   const workload = kvWorkload(cluster);
   const [reader = '', ...writers] = cluster.clients;
   const [x] = workload.keys;
-  const leader = introduceClients(cluster);
+  const leader = warmUpClients(cluster);
   let isOver = false;
   const write = (client: NodeId) => {
     if (!isOver) workload.put(client, x, workload.newValue(), () => write(client));
@@ -76,7 +76,7 @@ function readBehindLastWrite(cluster: Cluster<KvRaftContract>): void {
   const { c1: reader, c2: writer } = cluster.ids;
   const [x] = workload.keys;
   workload.settle();
-  const leader = introduceClients(cluster);
+  const leader = warmUpClients(cluster);
   cluster.note(`each get reaches ${leader} just before it applies the last entry of its log`);
   expectOneRequestEach(cluster, () => {
     for (let i = 0; i < 4; i++) {
@@ -314,7 +314,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const [writer = '', ...readers] = cluster.clients;
       const [x] = workload.keys;
-      introduceClients(cluster);
+      warmUpClients(cluster);
       // In half of the runs the servers first have a snapshot to restore.
       const count = 5 + (cluster.seed % 2 === 0 ? SNAPSHOT_EVERY : 0);
       for (let i = 0; i < count; i++) workload.appendAndWait(writer, x);

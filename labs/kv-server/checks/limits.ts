@@ -9,14 +9,14 @@ export const REQUESTS_WHILE_AWAY_MAX = 50;
 export const AWAY_MS = 5000;
 /** While the network delivers messages, a waiting client gets a free lock within this time. */
 export const ACQUIRE_WITHIN_MS = 4000;
-/** On a calm network, a released lock passes to a waiting client within this time. */
+/** Without faults, a released lock passes to a waiting client within this time. */
 export const HANDOVER_WITHIN_MS = 1500;
 export const POLLS_PER_S_MAX = 30;
 export const LEASE_POLLS_PER_S_MAX = 100;
 export const TURNS_MIN = 5;
 /** The lease of a silent holder passes on within its length and this time. */
 export const TAKEOVER_MS = 2000;
-/** The delay of the latest message. */
+/** The maximum message delay. */
 export const LATE_MS = 3000;
 /** Longer than any limit on attempts, and long enough to show a backoff without a bound. */
 export const VERY_LONG_MS = 400_000;

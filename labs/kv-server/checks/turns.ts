@@ -70,7 +70,9 @@ export class Turns {
     if (stuck !== undefined) lease.failStuck(stuck);
   }
 
-  /** Runs until these clients are idle. Returns one of them if nobody gets on for `stallMs`. */
+  /**
+   * Runs until these clients are idle. Returns one of them if none makes progress for `stallMs`.
+   */
   #findStuck(clients: readonly NodeId[], stallMs: number): NodeId | undefined {
     const cluster = this.#cluster;
     const busyClient = () => clients.find((client) => this.#busy.has(client));

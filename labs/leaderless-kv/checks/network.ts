@@ -6,7 +6,7 @@ import { QUIET_BYTES_PER_SECOND } from '../contract.ts';
 export const MANY_KEYS = 200;
 /** With this latency, a round trip and a write to the disk take just under 200 ms. */
 export const SLOWEST_TIMELY_MS = 92;
-/** The latest that a message may be. */
+/** The maximum message delay. */
 export const LATEST_MS = 1000;
 
 const METERED_MS = 10_000;

@@ -13,7 +13,7 @@ export const SLOW_JOB_MS = 3000;
 export const EXTRA_ATTEMPTS_MAX = 3;
 /** A task that finished this long before the coordinator crashed must not run again. */
 export const DURABLE_AFTER_MS = 500;
-/** The delay of the latest message. */
+/** The maximum message delay. */
 export const LATE_MS = 5000;
 export const LONGEST_FAULT_MS = 20_000;
 export const SLOW_FSYNC_MS = 15;

@@ -1,7 +1,7 @@
 /**
- * Part A: checks a failure detector. It samples the suspicion of each heart five times a second and
- * at the limits, and compares it with the heart's interval and the time since its last heartbeat.
- * No formula is prescribed, so only clearly short and clearly long silences are checked.
+ * Part A: checks a failure detector. It samples the suspicion of each sender five times a second
+ * and at the limits, and compares it with the sender's interval and the time since its last
+ * heartbeat. No formula is prescribed, so only clearly short and clearly long silences are checked.
  */
 
 import type { NodeId } from 'faultlab';
@@ -53,7 +53,7 @@ export class DetectorChecker {
     });
   }
 
-  /** Sets the heartbeat interval of a heart. It also applies after a restart. */
+  /** Sets the heartbeat interval of a sender. It also applies after a restart. */
   setHeartbeatInterval(node: NodeId, everyMs: number): void {
     const history = this.#histories.get(node);
     if (history === undefined) this.#histories.set(node, new HeartbeatHistory(everyMs));
@@ -88,7 +88,7 @@ export class DetectorChecker {
     this.#cluster.sometimes(`${count} heartbeats of a heart arrived`, haveArrived);
   }
 
-  /** Runs until these hearts count as dead. A sample fails the run if that takes too long. */
+  /** Runs until these senders count as dead. A sample fails the run if that takes too long. */
   expectDead(...nodes: readonly NodeId[]): void {
     const histories = nodes.map((node) => this.#historyOf(node));
     const intervalMs = Math.max(...histories.map((history) => history.longestIntervalMs));
@@ -131,7 +131,7 @@ export class DetectorChecker {
     });
   }
 
-  /** The suspicion of each heart, or undefined while the watcher is down. */
+  /** The suspicion of each sender, or undefined while the watcher is down. */
   #ask(): Map<NodeId, number> | undefined {
     const answer = this.#cluster.invoke(this.#watcher, 'suspicions');
     if (!this.#cluster.isUp(this.#watcher)) return undefined;

@@ -138,7 +138,7 @@ export class Group {
     this.awaitDepartures();
   }
 
-  /** Runs until each call of `leave` has resolved, which the run fails unless it does in time. */
+  /** Runs until each call of `leave` has resolved. The run fails if one is late. */
   awaitDepartures(): void {
     this.#cluster.runUntil(() => !this.#departures.areDue, 2 * LEAVE_MS);
   }

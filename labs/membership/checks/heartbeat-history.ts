@@ -1,5 +1,5 @@
 /**
- * What a watcher has heard of one heart, and which intervals it may therefore regard as usual.
+ * What a watcher has heard from one sender, and which intervals it may therefore regard as usual.
  * While it cannot know the real interval yet, any between the candidates is accepted.
  */
 import { ADAPTATION_HEARTBEATS, ASSUMED_INTERVAL_MS, WARM_UP_HEARTBEATS } from './limits.ts';

@@ -1,4 +1,4 @@
-/** What all scenarios share: their cast, their waits, and the check of a healthy cluster. */
+/** What all scenarios share: node roles, polling, and the check of a healthy cluster. */
 import { type Drill, type ServerOf, sleep } from 'faultlab';
 
 export type PatroniDrill = Drill<'patroni'>;
@@ -19,11 +19,14 @@ export const replicasOf = ({ cluster }: PatroniDrill, leader: Member) =>
 export const throttled = (holds: () => Promise<boolean>) => async (): Promise<boolean> =>
   (await holds()) || sleep(POLL_EVERY_MS).then(() => false);
 
-/** Waits for a fact of the set-up. Without it the run is undecided. */
+/** Waits for a precondition. If it never holds, the run is undecided. */
 export const assume = (drill: PatroniDrill, what: string, holds: () => Promise<boolean>) =>
   drill.assume(what, throttled(holds), { withinMs: 2 * STEP.withinMs });
 
-/** Waits until Patroni has begun and finished so many cycles of its loop. Each begins by reading etcd. */
+/**
+ * Waits until Patroni has begun and finished `count` cycles of its loop. Each begins by reading
+ * etcd.
+ */
 export async function awaitCycles(
   drill: PatroniDrill,
   member: Member,
@@ -60,7 +63,7 @@ export async function describeMembers({ cluster }: PatroniDrill): Promise<string
   return (await Promise.all(cluster.members.map(describe))).join(', ');
 }
 
-/** Demands a leader from which both others stream, and returns it. */
+/** Expects a leader from which both others stream, and returns it. */
 export async function expectHealthy(drill: PatroniDrill): Promise<Member> {
   const { cluster } = drill;
   let leader: Member | undefined;

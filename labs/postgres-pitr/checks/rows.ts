@@ -8,7 +8,7 @@ const BODY_LENGTH = 100;
 /** How many of the rows that the accident has changed are corrected during the repair. */
 const CORRECTIONS_DURING_MAX = 4;
 
-/** Gives the oldest rows a body of this letter. The accident hits some of them. */
+/** Fills the bodies of the oldest rows with `letter`. The accident hits some of them. */
 export async function correctRows(
   drill: Drill,
   corrections: Corrections,

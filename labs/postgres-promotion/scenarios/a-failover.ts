@@ -60,7 +60,7 @@ function writeUntilLongerLsn(drill: Drill): Promise<void> {
   });
 }
 
-/** The positions that a standby reports, for the question of a finding. */
+/** The positions that a standby reports, for the hint of a finding. */
 async function describePositions(standby: PgServer): Promise<string> {
   const [row] = await standby.sql(
     'SELECT pg_last_wal_receive_lsn() AS received, pg_last_wal_replay_lsn() AS replayed',

@@ -11,7 +11,7 @@ import type { RaftCluster } from './types.ts';
 /** Several election timeouts of any reasonable length. */
 const WATCH_MS = 3000;
 
-/** Needs a whole network, and a leader that is a voter. */
+/** Needs a fully connected network, and a leader that is a voter. */
 export function expectLeaderStays(cluster: RaftCluster, leader: NodeId, watchMs = WATCH_MS): void {
   const { committed } = operatorOf(cluster);
   const term = cluster.inspect(leader)?.term;
@@ -25,7 +25,7 @@ export function expectLeaderStays(cluster: RaftCluster, leader: NodeId, watchMs 
   });
 }
 
-/** Needs a whole network and a finished change. Returns the leader. */
+/** Needs a fully connected network and a finished change. Returns the leader. */
 export function expectStableLeader(cluster: RaftCluster, watchMs = WATCH_MS): NodeId {
   const operator = operatorOf(cluster);
   cluster.run(REMOVAL_MS);

@@ -1,4 +1,7 @@
-/** The swarm: an impatient operator asks every server that claims to lead, deposed ones too. */
+/**
+ * The swarm: without waiting for earlier changes, an operator sends requests to every server that
+ * claims to lead, deposed ones too.
+ */
 import { type Draw, type NodeId, swarm } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import type { Configuration, Members } from '../contract.ts';
@@ -12,7 +15,7 @@ import type { RaftCluster, RaftContract } from './types.ts';
 const leadersOf = (cluster: RaftCluster) =>
   cluster.nodes.filter((node) => cluster.inspect(node)?.role === 'leader');
 
-/** The members after a request, which may be none or the present ones. */
+/** The members after a request, which may be empty or unchanged. */
 function drawMembers(
   request: Request,
   current: Configuration,

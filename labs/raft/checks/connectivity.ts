@@ -1,4 +1,4 @@
-/** Which nodes owe progress, and which cannot make any, while faults last. */
+/** Which nodes must make progress, and which cannot, while faults last. */
 
 import type { Connectivity, NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';

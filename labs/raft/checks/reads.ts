@@ -71,7 +71,7 @@ function expectFresh(cluster: RaftCluster, node: NodeId, answer: LogIndex, commi
   });
 }
 
-/** A fresh answer is luck, unless a majority has spoken since the call. */
+/** Unless the node has heard from a majority since the call, its answer is fresh only by luck. */
 function expectConfirmed(cluster: RaftCluster, { node, atMs }: Read, heard: readonly NodeId[]) {
   if (2 * (heard.length + 1) > cluster.nodes.length || receivedStateOf(cluster).hasOwnRpcs) return;
   cluster.fail({

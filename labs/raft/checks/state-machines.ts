@@ -1,5 +1,5 @@
 /**
- * The state machines that the grader plays, one for each node. Invariants see to it that all apply
+ * The state machines that the grader simulates, one for each node. Invariants ensure that all apply
  * the same log, so the state of one is the index up to which it has applied.
  */
 

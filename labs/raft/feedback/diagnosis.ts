@@ -71,7 +71,7 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
   const node = steps.findLast((step) => about.nodes.includes(step.node))?.node;
   const nodeSteps = stepsOn(node);
   const title = `The last steps of ${node} that bear on this`;
-  // A voter that has restarted may have read back another log than it had.
+  // A voter that has restarted may have read back a different log from the one it had.
   const isVoteAfterCrash =
     finding.ruleId === 'vote-for-older-log' && sinceRestart(nodeSteps).length > 0;
   if (isVoteAfterCrash) return diagnoseCrash(nodeSteps);
@@ -220,7 +220,7 @@ function sinceRestart(nodeSteps: readonly Step[]): Step[] {
   return i < 0 ? [] : nodeSteps.slice(i);
 }
 
-/** The steps of the last life, which may be the first. */
+/** The steps of the latest incarnation, which may be the first. */
 function sinceBootOf(nodeSteps: readonly Step[]): readonly Step[] {
   const steps = sinceRestart(nodeSteps);
   return steps.length > 0 ? steps : nodeSteps;

@@ -547,7 +547,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       makeLeader(cluster, n2, [n2, n3], (m) => lastIndexIn(m) > 0);
       workload.propose(n2);
       cluster.note(`${n1} has more entries than one message holds, ${n2} one of a later term`);
-      // Until n1 goes back to where the logs agree, all gets through, and is refused.
+      // Until n1 goes back to where the logs agree, every request is delivered, and rejected.
       const commonEnd = workload.state(n3)?.lastLogIndex ?? 0;
       let hasGoneBack = false;
       makeLeader(cluster, n1, [n1, n3], (m) => {

@@ -20,7 +20,7 @@ import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 import type { RequestVoteArgs } from '../contract.ts';
 
-/** The leader, and as many other nodes as still make no majority. */
+/** The largest set of nodes that includes the leader and is not a majority. */
 const withoutMajority = (cluster: RaftCluster, leader: NodeId) => [
   leader,
   ...without(cluster.nodes, leader).slice(0, Math.floor(cluster.nodes.length / 2) - 1),

@@ -7,7 +7,7 @@ import type { RedisError } from 'faultlab';
 import type { InterceptedRequest } from '../../kit/redis.ts';
 import type { RedisDrill, RedisServer } from './steps.ts';
 
-/** Any other command counts as a write, which leaves `WAIT` as the server has it. */
+/** Any other command counts as a write, so a later `WAIT` gets the server's own answer. */
 const READS =
   /^(null|auth|hello|select|ping|echo|info|role|config|client|wait|connect|close|isRunning|get|exists|dbsize|llen|lpos|lindex|lrange)\b/i;
 

@@ -29,7 +29,7 @@ async function expectRepaired(
   for (const slot of slots) await expectNoStrays(drill, slot, nodes);
 }
 
-/** Hides the keys that have moved, as somebody does who only wants the slot closed. */
+/** Hides the keys that have moved, like an operator who only wants the slot closed. */
 async function abortMigrationUnsafely(
   drill: SlotsDrill,
   slot: Slot,

@@ -19,7 +19,7 @@ const ONE_DISK = 'A store on one disk';
 const REPLICAS = 'Replicas, under all faults';
 const CONNECTED =
   'While a client, the view service and all replicas that it hears are connected, and these replicas are more than half (in mode `sync`: all)';
-const CALM = 'On a calm network';
+const WITHOUT_FAULTS = 'On a calm network';
 
 const seconds = (ms: number) => `${ms / 1000} s`;
 
@@ -137,19 +137,19 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   },
   {
     id: 'latency',
-    when: CALM,
+    when: WITHOUT_FAULTS,
     text: `A put is acknowledged within ${seconds(PUT_WITHIN_MS)}, and soonest in mode \`async\`. A follower writes and applies an entry within ${seconds(LAG_MS)}.`,
     rules: ['lags', 'async-waits'],
   },
   {
     id: 'traffic',
-    when: CALM,
+    when: WITHOUT_FAULTS,
     text: `An idle cluster of three sends at most ${IDLE_REQUESTS_PER_SECOND_MAX} requests a second. A follower that lacks 10 of 40 entries is sent at most 150, until it has them.`,
     rules: ['chatter', 'sent-again'],
   },
   {
     id: 'local-reads',
-    when: CALM,
+    when: WITHOUT_FAULTS,
     text: 'A replica that is up to date answers a read alone, with one request (part D).',
     rules: ['no-read', 'needless-requests'],
   },

@@ -4,7 +4,7 @@ import type { Cluster, NodeId } from 'faultlab';
 /** The most that a disk may hold for 10 keys with short values. */
 export const DISK_BYTES_MAX = 64 * 1024;
 export const IDLE_REQUESTS_PER_SECOND_MAX = 240;
-/** So many records exceed {@link DISK_BYTES_MAX} in any format, even with short values. */
+/** This many records exceed {@link DISK_BYTES_MAX} in any format, even with short values. */
 export const PUTS_PER_COMPACTION_MAX = 2500;
 
 /** `situation` says when the disk is measured: `after 300 puts`. */

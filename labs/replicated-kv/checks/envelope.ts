@@ -14,7 +14,7 @@ export type SeriesInput<Kind extends string> = {
 export type StoreKind = 'put' | 'insert' | 'get' | 'failing disk' | 'full disk';
 export type ReplicaKind = 'put' | 'insert' | 'get' | 'read' | 'failing disk';
 
-export const LATEST_MESSAGE_MS = 3000;
+export const MESSAGE_DELAY_MAX_MS = 3000;
 export const SLOWEST_FSYNC_MS = 400;
 
 const REPLICAS = { of: ['n'] };
@@ -40,8 +40,8 @@ export const envelope = {
     partition: {},
     oneWayCut: {},
     loss: {},
-    duplication: { maxMs: LATEST_MESSAGE_MS, only: APPENDS },
-    delay: { maxMs: LATEST_MESSAGE_MS },
+    duplication: { maxMs: MESSAGE_DELAY_MAX_MS, only: APPENDS },
+    delay: { maxMs: MESSAGE_DELAY_MAX_MS },
     slowDisk: { ...REPLICAS, maxMs: SLOWEST_FSYNC_MS },
     failedFsync: REPLICAS,
   },
@@ -72,7 +72,7 @@ export const shortFaultEnvelope = {
   longestFaultMs: 900,
 } satisfies Envelope<SeriesInput<ReplicaKind>>;
 
-/** Part A. A store has no timers to outwait, so its faults are short and dense. */
+/** Part A. A store has no timeouts that a fault must outlast, so its faults are short and dense. */
 export const storeEnvelope = {
   sizes: [{ s: 1 }],
   faults: { crash: {}, slowDisk: { maxMs: 20 }, failedFsync: {} },

@@ -2,7 +2,7 @@
 import { type Cluster, randomName } from 'faultlab';
 
 /** The placeholders whose keys are the same in each run, because they trip up careless code. */
-const ODD_KEYS = new Map([
+const EDGE_CASE_KEYS = new Map([
   ['empty', ''],
   ['separators', 'a=b,c:d\t"e" \\n\nü🙂'],
   ['number', '007'],
@@ -13,7 +13,7 @@ const ODD_KEYS = new Map([
 export type Pair = readonly [placeholder: string, value: string];
 
 /** Puts that a truthiness test, a separator or a count of characters gets wrong. */
-export const ODD_PAIRS: readonly Pair[] = [
+export const EDGE_CASE_PAIRS: readonly Pair[] = [
   ['empty', 'null'],
   ['separators', '\0\r\n|€🙂\u2028 '],
   ['number', '0'],
@@ -21,13 +21,16 @@ export const ODD_PAIRS: readonly Pair[] = [
 ];
 
 /** A message cannot have a field `__proto__`, so only a store gets that key. */
-export const ODD_STORE_PAIRS: readonly Pair[] = [...ODD_PAIRS, ['prototype', '{"a":1}']];
+export const EDGE_CASE_STORE_PAIRS: readonly Pair[] = [
+  ...EDGE_CASE_PAIRS,
+  ['prototype', '{"a":1}'],
+];
 
 /** The length of the longest value, which does not fit into 16 bits. */
 export const LONGEST_VALUE = 70_000;
 
 export const keyOf = (cluster: Pick<Cluster, 'seed' | 'state'>, placeholder: string): string =>
-  ODD_KEYS.get(placeholder) ?? randomName(cluster, placeholder);
+  EDGE_CASE_KEYS.get(placeholder) ?? randomName(cluster, placeholder);
 
 /** `k1` … `k<count>` */
 export const numberedKeys = (count: number): string[] =>

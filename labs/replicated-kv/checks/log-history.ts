@@ -38,7 +38,7 @@ export class LogHistory {
     return position.index === 0 || this.#links.has(idOf(position));
   }
 
-  /** The entries that primaries have made at an index, the last seen last. */
+  /** The entries that primaries have made at an index, in the order in which they were seen. */
   entriesAt(index: LogIndex): Entry[] {
     return (this.#linksByIndex.get(index) ?? []).map(({ entry }) => entry);
   }

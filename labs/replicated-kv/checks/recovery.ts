@@ -13,7 +13,7 @@ const VIEW_CHANGE_MS = 500;
 
 /**
  * The view service keeps any primary that it hears, even one that reaches nobody else. So progress
- * is owed only if all replicas that it hears are connected, and if they are enough.
+ * is required only if all replicas that it hears are connected, and there are enough of them.
  */
 export function expectProgress(
   cluster: Cluster<ReplicatedKvContract>,

@@ -11,7 +11,7 @@ import { caseOf } from '../../kit/cases.ts';
 import { type Mode, VIEW_SERVICE } from '../contract.ts';
 import { clauses } from './clauses.ts';
 import { type ReplicaKind, type SeriesInput, shortFaultEnvelope } from './envelope.ts';
-import { ODD_PAIRS } from './keys.ts';
+import { EDGE_CASE_PAIRS } from './keys.ts';
 import { replicaWorkload } from './replica-workload.ts';
 import { sessionWorkload } from './session-workload.ts';
 import { slowDownBoot } from './steps.ts';
@@ -20,7 +20,7 @@ import type { ReplicatedKvContract } from './types.ts';
 
 type Input = SeriesInput<ReplicaKind>;
 
-/** Their number is prime to that of the sizes, so that each mode meets each size. */
+/** The length is coprime with the number of sizes, so that every mode runs with every size. */
 const MODES: readonly Mode[] = ['quorum', 'quorum', 'async', 'quorum', 'sync'];
 const START_MS = 200;
 
@@ -35,7 +35,7 @@ function beginSeries(cluster: Cluster<ReplicatedKvContract>, input: Input, draw:
     insert: (next) => sessions.put(client, traffic.newKey(), next),
     get: (next) => sessions.get(client, drawKey(), next),
     read(next) {
-      const key = draw.chance(0.9) ? drawKey() : draw.pick(ODD_PAIRS)[0];
+      const key = draw.chance(0.9) ? drawKey() : draw.pick(EDGE_CASE_PAIRS)[0];
       sessions.read(client, key, draw.pick(workload.replicas), next);
     },
     'failing disk'() {
@@ -58,7 +58,7 @@ function prepare(cluster: Cluster<ReplicatedKvContract>, modes = MODES): void {
     if (cluster.nowMs > 0 && cluster.seed % 3 === 0) cluster.after(0, slowDownBoot(cluster, node));
   });
   cluster.after(START_MS / 2, () => {
-    for (const [key, value] of ODD_PAIRS) workload.put(cluster.ids.c1, key, undefined, value);
+    for (const [key, value] of EDGE_CASE_PAIRS) workload.put(cluster.ids.c1, key, undefined, value);
   });
 }
 

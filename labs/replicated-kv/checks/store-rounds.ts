@@ -1,7 +1,7 @@
 /** Drives a store in rounds of puts that are the same for every store, so that all compact alike. */
 import type { Cluster, NodeId } from 'faultlab';
 import { expectSmallDisk, PUTS_PER_COMPACTION_MAX, repeatUntilCompacted } from './costs.ts';
-import { ODD_STORE_PAIRS } from './keys.ts';
+import { EDGE_CASE_STORE_PAIRS } from './keys.ts';
 import { storeWorkload } from './store-workload.ts';
 
 const PUTS_PER_ROUND = 3;
@@ -22,7 +22,7 @@ export class StoreRounds {
     this.#store = store;
     // Nobody puts these keys again, so that only a compaction carries them on.
     const workload = storeWorkload(cluster);
-    for (const [key, value] of ODD_STORE_PAIRS) workload.put(store, key, undefined, value);
+    for (const [key, value] of EDGE_CASE_STORE_PAIRS) workload.put(store, key, undefined, value);
     workload.awaitPendingCalls(store);
   }
 

@@ -1,6 +1,7 @@
 /**
- * Part A: faults in the middle of a compaction. When a log is shortened is the student's choice, so
- * one store first shows it. Its twins then get the same puts, and each meets another fault there.
+ * Part A: faults in the middle of a compaction. The student chooses when to compact, so one store
+ * is probed first to find that point. The others then get the same puts, and each gets a different
+ * fault there.
  */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
@@ -22,13 +23,13 @@ const CASES = [
 
 /** Finds the rounds in which a store first compacts, and counts their disk operations. */
 function probe(cluster: Cluster, store: NodeId) {
-  const twin = new StoreRounds(cluster, store);
+  const driver = new StoreRounds(cluster, store);
   const countNow = () => ({
     write: cluster.boundaryCount(store, 'write'),
     fsync: cluster.boundaryCount(store, 'fsync'),
   });
   const counts = [countNow()];
-  const rounds = twin.putUntilCompacted(() => counts.push(countNow()));
+  const rounds = driver.putUntilCompacted(() => counts.push(countNow()));
   const [before, after] = [counts.at(-1 - FAULTY_ROUNDS) ?? counts[0], countNow()];
   const ordinalsOf = (boundary: 'write' | 'fsync') => {
     const length = Math.min(BOUNDARIES_MAX, after[boundary] - (before?.[boundary] ?? 0));
@@ -36,7 +37,7 @@ function probe(cluster: Cluster, store: NodeId) {
   };
   return {
     compacts: rounds !== undefined,
-    calmRounds: Math.max(0, (rounds ?? 0) - FAULTY_ROUNDS),
+    faultFreeRounds: Math.max(0, (rounds ?? 0) - FAULTY_ROUNDS),
     writes: ordinalsOf('write'),
     fsyncs: ordinalsOf('fsync'),
   };
@@ -55,8 +56,8 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
     const { s1 } = cluster.ids;
     cluster.run(1);
     workload.expectPut(s1, 'on a disk without any fault');
-    const [, first = s1, ...twins] = cluster.nodes;
-    const { compacts, calmRounds, writes, fsyncs } = probe(cluster, first);
+    const [, first = s1, ...stores] = cluster.nodes;
+    const { compacts, faultFreeRounds, writes, fsyncs } = probe(cluster, first);
     const freeBytes = (FAULTY_ROUNDS + 0.5) * ROUND_BYTES;
     const fillDisk = (store: NodeId) =>
       cluster.limitDisk(store, cluster.diskBytes(store) + freeBytes);
@@ -66,12 +67,12 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
       ...fsyncs.map((n) => (store: NodeId) => cluster.crashAt(store, 'fsync', n)),
       ...fsyncs.map((n) => (store: NodeId) => workload.failFsyncs(store, [n, n + failures - 1])),
     ];
-    for (const [i, store] of twins.slice(0, faults.length).entries()) {
-      const twin = new StoreRounds(cluster, store);
-      twin.putRounds(calmRounds);
+    for (const [i, store] of stores.slice(0, faults.length).entries()) {
+      const driver = new StoreRounds(cluster, store);
+      driver.putRounds(faultFreeRounds);
       cluster.onCrash(store, unsynced);
       faults[i]?.(store);
-      twin.putRounds(FAULTY_ROUNDS + laterRounds);
+      driver.putRounds(FAULTY_ROUNDS + laterRounds);
       workload.repairDisk(store);
       if (faults[i] === fillDisk) cluster.limitDisk(store, Number.POSITIVE_INFINITY);
       if (reboots || !cluster.isUp(store)) workload.powerCycle(store);
@@ -79,7 +80,7 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
       cluster.run(DISK_RECOVERY_MS);
       workload.expectPut(store, 'when the disk worked again');
       // The next compaction meets what this one has left behind.
-      if (compacts) twin.putUntilCompacted();
+      if (compacts) driver.putUntilCompacted();
       workload.powerCycle(store);
       workload.readAllKeys(store);
     }

@@ -14,7 +14,11 @@ const OFFSETS_PER_SEED = 9;
 const RANDOM_TEARS = 25;
 
 /** Crashes a store at one of its next writes, and checks that it can be written and booted again. */
-function tear(cluster: Cluster, writeOrdinal: number, valueLengths: readonly number[]): void {
+function injectTornWrite(
+  cluster: Cluster,
+  writeOrdinal: number,
+  valueLengths: readonly number[],
+): void {
   const { s1 } = cluster.ids;
   const workload = storeWorkload(cluster);
   cluster.crashAt(s1, 'write', writeOrdinal);
@@ -34,7 +38,7 @@ const isCorrupt = (reply: StorePut | StoreGet | undefined) =>
 /** Checks that a store answers a put and all gets with `corrupt`, or none. Returns which it is. */
 function expectAllOrNothing(cluster: Cluster, store: NodeId): boolean {
   const workload = storeWorkload(cluster);
-  const isSound = store === cluster.ids.s1;
+  const isIntact = store === cluster.ids.s1;
   const replies: (StorePut | StoreGet | undefined)[] = [];
   let putReply: StorePut | StoreGet | undefined;
   workload.put(store, 'probe', (reply) => {
@@ -44,11 +48,11 @@ function expectAllOrNothing(cluster: Cluster, store: NodeId): boolean {
     workload.get(store, key, (reply) => void replies.push(reply));
   workload.awaitPendingCalls(store);
   const corruptCount = replies.filter(isCorrupt).length;
-  cluster.expect(corruptCount === 0 || (corruptCount === replies.length && !isSound), {
+  cluster.expect(corruptCount === 0 || (corruptCount === replies.length && !isIntact), {
     kind: 'safety',
     ruleId: 'half-corrupt',
     rule: 'A store whose disk has rotted serves nothing, any other serves everything (contract, StoreError)',
-    evidence: `${store} said corrupt to ${corruptCount} of ${replies.length} gets; ${isSound ? 'its disk is sound' : 'one bit of its disk has rotted'}`,
+    evidence: `${store} said corrupt to ${corruptCount} of ${replies.length} gets; ${isIntact ? 'its disk is sound' : 'one bit of its disk has rotted'}`,
   });
   cluster.expect(corruptCount === 0 || isCorrupt(putReply), {
     kind: 'safety',
@@ -83,11 +87,11 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
       // lengths move its middle across the end of one record and the header of the next.
       for (let i = 0; i < OFFSETS_PER_SEED; i++) {
         cluster.onCrash(s1, 'torn');
-        tear(cluster, 2, [20, 30, 30 + 2 * (caseOf(cluster, TEAR_OFFSETS) + i)]);
+        injectTornWrite(cluster, 2, [20, 30, 30 + 2 * (caseOf(cluster, TEAR_OFFSETS) + i)]);
       }
       for (let i = 0; i < RANDOM_TEARS; i++) {
         cluster.onCrash(s1, 'seeded');
-        tear(cluster, 1, [0]);
+        injectTornWrite(cluster, 1, [0]);
       }
       workload.expectLinearizable();
       cluster.sometimes('the store crashed', cluster.faultCount('crash') > 6);

@@ -4,7 +4,7 @@ import type { Scenario } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { expectSmallDisk } from '../checks/costs.ts';
-import { LONGEST_VALUE, ODD_STORE_PAIRS } from '../checks/keys.ts';
+import { EDGE_CASE_STORE_PAIRS, LONGEST_VALUE } from '../checks/keys.ts';
 import { DISK_RACES, SCRIPTED, STORE_SWEEP } from '../checks/seeds.ts';
 import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
@@ -33,7 +33,7 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
         workload.readAndCheckKeys(s1, 2);
       }
       workload.get(s1, 'inherited');
-      for (const [key, value] of ODD_STORE_PAIRS) workload.put(s1, key, undefined, value);
+      for (const [key, value] of EDGE_CASE_STORE_PAIRS) workload.put(s1, key, undefined, value);
       workload.put(s1, 'long', undefined, workload.newValue(LONGEST_VALUE));
       for (let i = 0; i < 4; i++) workload.put(s1, 'k2');
       workload.awaitPendingCalls(s1);
@@ -133,7 +133,8 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = storeWorkload(cluster);
       cluster.run(1);
       workload.expectPut(s1, 'with an empty log');
-      // A store that counts only what it has written since its boot never compacts in short lives.
+      // A store that counts only what it has written since its boot never compacts if it restarts
+      // often.
       const putsPerBoot = caseOf(cluster, [300, 300, 50]);
       for (let round = 1; round <= 12; round++) {
         for (let puts = 0; puts < 300; puts += putsPerBoot) {

@@ -1,8 +1,8 @@
 /** Part B at its limits: larger clusters, long absences, and faults while a snapshot is installed. */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
-import { LATEST_MESSAGE_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
-import { LONGEST_VALUE, ODD_PAIRS } from '../checks/keys.ts';
+import { MESSAGE_DELAY_MAX_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
+import { EDGE_CASE_PAIRS, LONGEST_VALUE } from '../checks/keys.ts';
 import { expectOnAllDisks, expectRecovered, LAG_MS } from '../checks/recovery.ts';
 import { followerSwarm } from '../checks/replica-swarm.ts';
 import { RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
@@ -58,7 +58,7 @@ const slowBoot: Fault = (cluster, follower) => {
 const crashAfterReply: Fault = (cluster, follower) =>
   cluster.crashAt(follower, 'send', 1, 'install.reply');
 
-/** What a follower meets as it comes back, one fault for each absence. */
+/** The faults injected as a follower rejoins, one for each absence. */
 const INSTALL_FAULTS: readonly (readonly Fault[])[] = [
   [crashAt('write', 1), crashAt('fsync', 2), loseFirstInstall('request'), failFsyncs, slowBoot],
   [crashAt('fsync', 1), crashAt('write', 2), loseFirstInstall('reply'), slowDisk, crashAfterReply],
@@ -77,8 +77,8 @@ function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: No
   let arrivalMs: number | undefined;
   cluster.filter(({ kind, method }) => {
     if (arrivalMs !== undefined || kind !== 'request' || method !== 'install') return undefined;
-    arrivalMs = cluster.nowMs + LATEST_MESSAGE_MS;
-    return LATEST_MESSAGE_MS;
+    arrivalMs = cluster.nowMs + MESSAGE_DELAY_MAX_MS;
+    return MESSAGE_DELAY_MAX_MS;
   });
   cluster.heal();
   workload.expectConverged();
@@ -99,14 +99,14 @@ function repeatAppendLate(cluster: Cluster<ReplicatedKvContract>, follower: Node
   const { c1 } = cluster.ids;
   cluster.filter(({ kind, method, to }) =>
     kind === 'request' && method === 'append' && to === follower
-      ? { duplicateAfterMs: LATEST_MESSAGE_MS }
+      ? { duplicateAfterMs: MESSAGE_DELAY_MAX_MS }
       : undefined,
   );
   replicaWorkload(cluster).expectPut(c1, 'hot1', `${follower} has caught up`);
   cluster.run(LAG_MS);
   cluster.filter(undefined);
   putUntilCompacted(cluster, c1, follower);
-  cluster.run(LATEST_MESSAGE_MS);
+  cluster.run(MESSAGE_DELAY_MAX_MS);
 }
 
 /** A snapshot arrives during the slow fsync of earlier entries, which then fails. */
@@ -179,7 +179,8 @@ export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
         cluster.isolate(n3);
         // Nobody puts these keys again, so that only snapshots carry them on.
         workload.put(c1, `cold${i}`);
-        if (i === 0) for (const [key, value] of ODD_PAIRS) workload.put(c1, key, undefined, value);
+        if (i === 0)
+          for (const [key, value] of EDGE_CASE_PAIRS) workload.put(c1, key, undefined, value);
         putUntilCompacted(cluster, c1);
         fault(cluster, n3);
         cluster.heal();

@@ -32,8 +32,8 @@ function holdBackConfirmations(cluster: Cluster<ReplicatedKvContract>, lateMs: n
     const sinceMs = cluster.nowMs - fencedAtMs;
     if (to === n1 && kind === 'request' && from !== c1) return 'drop';
     if (to === n1 && kind === 'reply' && sinceMs >= HOLD_FROM_MS) {
-      const isOldNews = 'epoch' in message.body && message.body.epoch === 1;
-      return isOldNews ? Math.max(1, FENCE_TIMEOUT_MS + lateMs - sinceMs) : 'drop';
+      const isOfOldEpoch = 'epoch' in message.body && message.body.epoch === 1;
+      return isOfOldEpoch ? Math.max(1, FENCE_TIMEOUT_MS + lateMs - sinceMs) : 'drop';
     }
     // The followers' last polls wait for the new view, so that its primary begins at once.
     const isPoll = method === 'view' && kind === 'request' && from !== n1;

@@ -3,7 +3,7 @@ import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst } from '../../kit/faults.ts';
 import { expectQuiet } from '../checks/costs.ts';
-import { LATEST_MESSAGE_MS, shortFaultEnvelope } from '../checks/envelope.ts';
+import { MESSAGE_DELAY_MAX_MS, shortFaultEnvelope } from '../checks/envelope.ts';
 import { expectOnAllDisks, expectRecovered, LAG_MS } from '../checks/recovery.ts';
 import { swarmOver, withoutReads } from '../checks/replica-swarm.ts';
 import {
@@ -32,7 +32,7 @@ const RACES = [
   { slow: ['n1', 'n2', 'n3'], unfenced: 'n3' },
 ] as const;
 
-/** What a replica meets at the moment at which it is named primary. */
+/** The faults injected just as a replica is named primary. */
 const TAKEOVER_FAULTS: readonly ((cluster: Cluster, primary: NodeId) => void)[] = [
   (cluster, primary) => cluster.failFsyncs(primary, 200),
   (cluster, primary) => cluster.failNextFsync(primary),
@@ -55,7 +55,7 @@ const DIVERGENCES = [
 
 const OUTAGE_MS = 20_000;
 /** Enough for epochs of two digits. */
-const CALM_FAILOVERS = 11;
+const CLEAN_FAILOVERS = 11;
 
 /** Loses the polls of the primary until the next view, heals all links, and returns its primary. */
 function replacePrimary(cluster: Cluster<ReplicatedKvContract>): NodeId {
@@ -76,7 +76,7 @@ function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
   const remaining = new Set([n1, n2]);
   cluster.filter(({ kind, method, to }) =>
     kind === 'request' && method === 'install' && remaining.delete(to)
-      ? LATEST_MESSAGE_MS
+      ? MESSAGE_DELAY_MAX_MS
       : undefined,
   );
   workload.expectConverged();
@@ -86,7 +86,7 @@ function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
   cluster.run(LAG_MS);
   // A cut would also lose the late snapshots.
   cluster.filter(({ to }) => (to === n1 || to === n2 ? 'drop' : undefined));
-  cluster.run(LATEST_MESSAGE_MS);
+  cluster.run(MESSAGE_DELAY_MAX_MS);
   workload.expectConverged(workload.replicas, 0);
   cluster.filter(undefined);
 }
@@ -135,14 +135,14 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = startInMode(cluster, mode);
       workload.expectPut(c1, 'k1', 'all is well');
       // One follower misses each of these epochs, so that `choose` must compare them.
-      for (let i = 1; i <= CALM_FAILOVERS; i++) {
+      for (let i = 1; i <= CLEAN_FAILOVERS; i++) {
         const [behind] = cluster.draw.shuffle(workload.others(replacePrimary(cluster)));
         if (mode === 'quorum') cluster.cut(workload.primary, behind ?? []);
         workload.expectPut(c2, `k${i + 1}`, 'the primary was replaced', FAILOVER_WITHIN_MS);
       }
       cluster.heal();
       workload.expectConverged();
-      expectQuiet(cluster, `after ${CALM_FAILOVERS} failovers`);
+      expectQuiet(cluster, `after ${CLEAN_FAILOVERS} failovers`);
       for (const [i, fault] of cluster.draw.shuffle(TAKEOVER_FAULTS).entries()) {
         const next = replacePrimary(cluster);
         fault(cluster, next);

@@ -21,7 +21,8 @@ export function readBehindLateConfirmations(
   const { c1, c2, c3 } = cluster.ids;
   const workload = shardWorkload(cluster);
   const get = { kind: 'get', key } as const;
-  // The writer has no time to search for the next leader, so that is the one which it last knew.
+  // The writer has no time to search for the next leader, so the successor must be the leader that
+  // it has cached.
   workload.callAndWait(c2, get);
   const successor = workload.leader(group);
   cluster.crash(successor);
@@ -55,8 +56,8 @@ export function readBehindLateConfirmations(
 }
 
 /**
- * Makes all that its group sends to `leader` late. The delay grows slowly, as a leader that hears
- * nothing for a while may step down. Returns the filter.
+ * Delays all messages to `leader` from its own group. The delay grows slowly, as a leader that
+ * hears nothing for a while may step down. Returns the filter.
  */
 function delayMessagesTo(cluster: Cluster<ShardedKvContract>, leader: NodeId) {
   const startMs = cluster.nowMs;

@@ -22,9 +22,9 @@ import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { type KeyOperation, keyIn, shardWorkload } from './workload.ts';
 
-/** A transaction, an operator, five rivals, and two that fill logs. */
+/** One client for the transaction, an operator, five contending clients, and two that fill logs. */
 export const CLIENT_COUNT = 9;
-/** With the usual protocol, both shards have promised and `q` has not heard the decision. */
+/** With the usual protocol, both shards have prepared and `q` has not heard the decision. */
 export const DECIDED_STEP = 3;
 
 /** How long rivals have to get past a lock. A client may first have to find a new leader. */
@@ -39,7 +39,9 @@ export type Interruption =
   /** The shard of this group moves to `r`. After a split, only its upper half does. */
   | { readonly kind: 'move' | 'split'; readonly of: Side };
 
-/** New keys for a round, which `p` and `q` own. A split at `middle` parts each `lower` and `upper`. */
+/**
+ * New keys for a round, which `p` and `q` own. A split at `middle` separates `lower` from `upper`.
+ */
 function keysOfRound(cluster: Cluster<ShardedKvContract>, round: number) {
   const workload = shardWorkload(cluster);
   const keysOf = (side: Side) => {
@@ -79,7 +81,7 @@ export function interruptTransaction(
     if ('of' in interruption) moveToR(cluster, interruption.kind, keys[interruption.of]);
   }
   startReaders(cluster, keys);
-  // Before the first promise, a write would only make the transaction begin again.
+  // Before the first prepare, a write would only make the transaction retry.
   const expectOverwritten = step > 1 ? startWriters(cluster, keys) : undefined;
   cluster.run(CONTENTION_MS);
   if (interruption.kind === 'outage') {
@@ -162,7 +164,7 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
 /**
  * A transaction has read a key of `side`, and its first message between the groups is lost. That shard
  * moves, or half of it does. A rival then overwrites the key and reads the one that the transaction
- * writes, which is write skew unless the promise of the read has moved along.
+ * writes, which is write skew unless the read lock has moved with the shard.
  */
 export function overwriteMovedRead(
   cluster: Cluster<ShardedKvContract>,
@@ -179,7 +181,7 @@ export function overwriteMovedRead(
   const [{ read, lower }, { lower: written }] = [keys[side], keys[other]];
   const steps = [get(read), txns.append(lower), txns.append(written)];
   freezeAt(cluster, { step: 1, group: other }, () => txns.transact(c1, steps));
-  cluster.run(30); // lets the first shard log its promise
+  cluster.run(30); // lets the first shard log its prepare
   moveToR(cluster, kind, keys[side]);
   txns.invokePlain(c3, txns.append(read), () => txns.invokePlain(c3, get(written)));
   cluster.run(CONTENTION_MS);
@@ -231,8 +233,9 @@ export function repeatOldMessages(
 }
 
 /**
- * A shard of `p`, whose clocks are ahead, has promised a time in the reader's future and does not hear
- * the decision. If the client is told of the commit meanwhile, a snapshot of that shard must show it.
+ * A shard of `p`, whose clocks are ahead, has prepared at a timestamp in the reader's future and
+ * does not hear the decision. If the client is told of the commit meanwhile, a snapshot of that
+ * shard must show it.
  */
 export function snapshotAfterCommit(
   cluster: Cluster<ShardedKvContract>,

@@ -1,6 +1,7 @@
 /**
- * Faults that strike a move or a transaction at one step of its protocol. The grader does not know the
- * protocol: a step is a message between two groups, and a scenario tries each of the first few.
+ * Faults that interrupt a move or a transaction at one step of its protocol. The grader does not
+ * know the protocol: a step is a message between two groups, and a scenario tries each of the first
+ * few.
  */
 import type { Cluster, NodeId, WireMessage } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
@@ -22,7 +23,7 @@ const STEP_WITHIN_MS = 1000;
 const DEPOSED_MS = 120;
 const FILL_WITHIN_MS = 1500;
 
-/** Counts steps, and tells when one is reached. Asking a follower, or being refused, is none. */
+/** Counts steps, and tells when one is reached. Requests to followers and refusals do not count. */
 function stepCounter(cluster: Cluster<ShardedKvContract>, step: number) {
   const workload = shardWorkload(cluster);
   const leaders = workload.observed.groupIds.map((group) => workload.leader(group));

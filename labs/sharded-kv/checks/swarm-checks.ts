@@ -11,7 +11,7 @@ import { shardWorkload } from './workload.ts';
 
 /**
  * Whether a client reaches a majority of each group, and all these nodes reach each other. The rest
- * must be out of their way, as a Raft without pre-vote may be disturbed by a node that it half hears.
+ * must be fully cut off from them, as a partly connected node can disrupt a Raft without pre-vote.
  */
 function reachesMajorities(
   cluster: Cluster<ShardedKvContract>,

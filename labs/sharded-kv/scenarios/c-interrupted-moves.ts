@@ -32,8 +32,8 @@ function moveToOther(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
 }
 
 /**
- * Has `c2` set a key by a cas without hearing of it, and `c1` write on. A second execution would fail,
- * so only the saved answer is right.
+ * Drops the reply to a successful cas of `c2`, and then lets `c1` append to the key. A second
+ * execution would fail, so only the saved answer is right.
  */
 function dropCasReply(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2 } = cluster.ids;

@@ -25,7 +25,7 @@ import { type Shard, SNAPSHOT_EVERY } from '../contract.ts';
 /** Enough for 50 entries, a snapshot of ten small keys and Raft's own state, with a margin. */
 const DISK_BYTES_MAX = 60_000;
 
-/** In D2, one of two groups that give is down, or one of two that receive. */
+/** In D2, one of two source groups is down, or one of two destination groups. */
 const JOINS = [
   { members: ['p', 'q'], joining: ['r'], crashedGroup: 'p' },
   { members: ['p', 'q'], joining: ['r'], crashedGroup: 'q' },

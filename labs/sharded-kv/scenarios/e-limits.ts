@@ -11,7 +11,7 @@ import type { ShardedKvContract } from '../checks/types.ts';
 import { fourKeys, shardWorkload } from '../checks/workload.ts';
 import { HISTORY_MS, shardOf, type Timestamp } from '../contract.ts';
 
-/** More versions than a program is likely to keep by their number. */
+/** More versions than a count-based retention limit is likely to keep. */
 const VERSION_COUNT = 110;
 /** A store whose writes wait for clocks gets fewer versions. */
 const WRITING_MS = 2000;

@@ -27,7 +27,7 @@ import {
 import { timestampLimits } from './e-limits.ts';
 
 const DURATION_MS = 3500;
-/** The longest that a message takes which the network does not hold up. */
+/** The highest latency of a message without an injected delay. */
 const SLOWEST_MESSAGE_MS = 70;
 
 /** Whose clock is wrong in E6, and by how many times the bound. Four is the least that must be noticed. */

@@ -10,8 +10,8 @@ export const USUAL = { nodes: { s: 100, m: 1 }, settings: DEFAULT_SETTINGS };
 export const MORE_SERVERS = { nodes: { s: 200, m: 1 }, settings: LARGER };
 export const LARGER_MEMBERSHIPS = { nodes: USUAL.nodes, settings: LARGER_ANSWERS };
 /**
- * Answering all of its servers once takes 24 s of the minute. So little is left that it meets one
- * short cut only, and is not in the envelope.
+ * Answering all of its servers once takes 24 s of the minute. That leaves so little headroom that
+ * it is tested with only one brief cut, and is not in the envelope.
  */
 export const LARGEST = { nodes: MORE_SERVERS.nodes, settings: LARGER_ANSWERS };
 
@@ -21,7 +21,7 @@ export const REGIONS = [USUAL, MORE_SERVERS, LARGER_MEMBERSHIPS] as const;
 export const LONGEST_CUT_MS = 600_000;
 
 export type Cut = {
-  /** A region that has fewer loses all. */
+  /** How many servers are cut off: all of them, if the region has fewer. */
   readonly servers: number;
   readonly seconds: number;
 };

@@ -16,7 +16,10 @@ export const RECOVERY_MS = 60_000;
 const STAYS_HEALTHY_MS = 65_000;
 const HEALTHY_SHARE = 0.99;
 const SAMPLE_MS = 1000;
-/** Servers report whole milliseconds and a timer takes at least one, so the limit is in time. */
+/**
+ * Servers report whole milliseconds and a timer takes at least one, so a server that leaves right
+ * at the limit needs this tolerance.
+ */
 const ROUNDING_MS = 2;
 
 type RegionCluster = Cluster<RetryStormContract>;

@@ -1,4 +1,6 @@
-/** The checks of part F: every endpoint has addresses and a recent plan, and old plans go. */
+/**
+ * The checks of part F: every endpoint has addresses and a recent plan, and old plans are removed.
+ */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { type ControlPlane, controlPlaneOf, type OutdatedRecord } from './control-plane.ts';
 import type { DnsCluster } from './types.ts';
@@ -20,8 +22,8 @@ export function allowCatchingUp(cluster: DnsCluster, forMs = 0): void {
 }
 
 /**
- * Checks from now on. Harm is found at the change or removal that does it, as another enactor may
- * undo it at once. What is overdue is looked for every second.
+ * Starts the checks. A violation is caught at the change or removal that causes it, as another
+ * enactor may undo it at once. Deadlines are checked every second.
  */
 export function watchRecords(cluster: DnsCluster): ControlPlane {
   const control = controlPlaneOf(cluster);

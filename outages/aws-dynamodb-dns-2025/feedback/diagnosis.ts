@@ -1,6 +1,6 @@
 /**
- * Selects the calls that explain a failure: those before a harmful change or removal, or those made
- * instead of a change.
+ * Selects the calls that explain a failure: those that led to a harmful change or removal, or the
+ * last calls of an enactor that should have made a change.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
 import { formatValue } from '../../../labs/kit/calls.ts';

@@ -17,7 +17,7 @@ import { awaitCall, stallDuringHandovers } from './f-handovers.ts';
 
 const WARM_UP_MS = 60_000;
 const QUIET_MS = 300_000;
-/** In this time more plans come than may be kept. */
+/** How long calls are dropped: long enough to publish more plans than may be kept. */
 const LOST_MS = 260_000;
 const OBSERVE_AFTER_MS = 30_000;
 /** A stall begins within two rounds or so, and lasts eleven generations. */
@@ -28,7 +28,7 @@ const STALLS = 8;
 const OUTDATED_AFTER_MS = 42_000;
 /** Within this time a new plan is published, and an enactor sees it. */
 const NEXT_PLAN_MS = 10_000;
-/** In this time an enactor that continues can read a record and change it. */
+/** Long enough for a resumed enactor to read a record and change it. */
 const REMOVAL_DELAY_MS = 400;
 
 const READ_METHODS = new Set(['plans', 'record', 'lease']);
@@ -88,8 +88,8 @@ export function survivesLongStall(cluster: DnsCluster): void {
 }
 
 /**
- * An enactor reads the plans, and continues just before the newest of them is removed, however few
- * a repair keeps. The delay of the removal simulates a short pause of its sender.
+ * An enactor reads the plans, and resumes just before the newest of them is removed, however few
+ * plans the submission keeps. The delay of the removal simulates a short pause of its sender.
  */
 function stallUntilRemoval(cluster: DnsCluster, control: ControlPlane): void {
   const late = awaitCall(cluster, 'plans', { isLost: false });
@@ -203,7 +203,7 @@ export function survivesWithoutPlanner(cluster: DnsCluster): void {
   deleteAndAwaitRepair(cluster, control);
 }
 
-/** All enactors are away, so the plan in use is one of the oldest when they start again. */
+/** All enactors are down, so the plan in use is one of the oldest when they start again. */
 export function catchesUp(cluster: DnsCluster): void {
   const control = watchRecords(cluster);
   cluster.run(OBSERVE_AFTER_MS);
@@ -233,7 +233,7 @@ function deleteWhileCatchingUp(cluster: DnsCluster, control: ControlPlane): void
   });
   cluster.runUntil(() => hasChanged, STALE_MAX_MS);
   control.deletePlanInUse();
-  // A second enactor could move the endpoints on by chance, so the others come after this round.
+  // A second enactor could update the endpoints by chance, so the others restart after this round.
   allowCatchingUp(cluster, NEXT_PLAN_MS);
   cluster.run(NEXT_PLAN_MS);
   cluster.markChart('the other enactors start again');
@@ -248,8 +248,8 @@ function deleteAndAwaitRepair(cluster: DnsCluster, control: ControlPlane): void 
 }
 
 /**
- * Calls of one kind get no answer for longer than plans are usually kept. In the end the same
- * happens to a last plan, so that no next one can hide what was left undone.
+ * Calls of one kind get no answer for longer than plans are usually kept. Finally the same happens
+ * with the planner stopped, so that no later plan can hide a missed update.
  */
 export function survivesLostCalls(cluster: DnsCluster): void {
   const control = watchRecords(cluster);

@@ -10,12 +10,12 @@ import type { DnsCluster } from '../checks/types.ts';
 const METHODS = ['plans', 'change', 'record', 'lease', 'remove'];
 /** Which enactor gets the free lease is a race, so each kind of call gets several seeds. */
 export const HANDOVER_SEEDS = seedsFor(METHODS, 3);
-/** A stall waits this long for its call, as a repair need not make calls of every kind. */
+/** How long to wait for the call that triggers a stall. A submission may never make it. */
 const AWAIT_CALL_MS = 10_000;
 /** After this long a plan is outdated beyond the limit, and usually not yet removed. */
 const STALL_MIN_MS = 38_000;
 
-/** Consecutive seeds take the kinds of calls in turn. The call is answered once, and lost once. */
+/** Seeds cycle through the methods. The call is answered once, and lost once. */
 export function stallDuringHandovers(cluster: DnsCluster, control: ControlPlane): void {
   for (const isLost of [false, true]) {
     const late = awaitCall(cluster, caseOf(cluster, METHODS), { isLost });
@@ -44,7 +44,10 @@ export function awaitCall(cluster: DnsCluster, method: string, { isLost }: { isL
   return caller;
 }
 
-/** Runs for the length of a stall. A successor that has a lease then stalls until that is over. */
+/**
+ * Runs for the length of a stall. A successor that holds a lease is then stalled until the lease
+ * expires.
+ */
 function letLeaseExpire(cluster: DnsCluster, control: ControlPlane, late: string): void {
   const notBeforeMs = cluster.nowMs + STALL_MIN_MS;
   const lease = { holder: '', untilMs: 0 };

@@ -6,11 +6,11 @@ import { ENVELOPE, type Episode } from '../checks/envelope.ts';
 import { allowCatchingUp, STALE_MAX_MS, watchRecords } from '../checks/records.ts';
 import type { DnsCluster, DnsRaceContract } from '../checks/types.ts';
 
-/** A fault waits this long for its call, as a repair need not make calls of every kind. */
+/** How long to wait for the call that triggers a fault. A submission may never make it. */
 const AWAIT_CALL_MS = 8000;
-/** A fault is left out while an endpoint is this far behind: a lease must have time to pass on. */
+/** Faults are skipped while an endpoint is this far behind: a lease needs time to change hands. */
 const BEHIND_MS = 12_000;
-/** A run goes on for this long, so that the last stalls that can do harm end within it. */
+/** The time after the last episode: long enough for any harmful stall to end. */
 const LAST_MS = 60_000;
 
 const REFUSALS: readonly unknown[] = ['inconsistent', 'changed', 'fenced', 'no-such-plan'];
@@ -42,7 +42,7 @@ export const hunts: readonly Hunt<DnsRaceContract>[] = [
 function inject(cluster: DnsCluster, episode: Episode): void {
   const control = controlPlaneOf(cluster);
   const forMs = 1000 * episode.forS;
-  // Only a new plan tells every repair that there is work, so a deletion needs the planner.
+  // A submission may act only on a new plan, so the planner must be running after a deletion.
   const isJustDeleted = cluster.nowMs - control.deletedAtMs < STALE_MAX_MS;
   const mayHitPlans = !cluster.isPaused(PLANNER) && !isJustDeleted;
   switch (episode.fault) {
@@ -81,7 +81,7 @@ function inject(cluster: DnsCluster, episode: Episode): void {
   }
 }
 
-/** Runs until the call that the episode names, whose fate `hit` decides. */
+/** Runs until the call that the episode names. `hit` decides whether to drop or delay it. */
 function atCall(
   cluster: DnsCluster,
   { at, nth }: Episode,

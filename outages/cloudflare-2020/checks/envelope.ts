@@ -15,7 +15,8 @@ type Inputs = {
 export const ENVELOPE: Envelope<Inputs> = {
   sizes: [{ n: NODES.n, d: NODES.d }],
   roles: { n: 'member', d: 'database' },
-  // What is owed depends on whom the leader reaches, so faults are drawn relative to it, as inputs.
+  // What the contract requires depends on whom the leader reaches, so faults are drawn relative to
+  // it, as inputs.
   faults: {},
   longestFaultMs: 1000 * LONGEST_FAULT_S,
   inputs: {

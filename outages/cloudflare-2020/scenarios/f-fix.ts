@@ -125,8 +125,7 @@ export function ownRaft(cluster: Cluster<PartialPartitionContract>): void {
 }
 
 /**
- * F9: two members agree that there is no leader. Nothing is written, so their logs are as good as
- * any.
+ * F9: two members agree that there is no leader. Nothing is written, so their logs are up to date.
  */
 export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster, { reports: false });

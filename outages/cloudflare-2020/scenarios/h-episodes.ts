@@ -1,6 +1,6 @@
 /**
  * The hunts. The first runs random episodes. They must follow each other, and are relative to the
- * leader of the moment, so the plan is a list of them and does not come from `swarm()`.
+ * current leader, so the plan is a list of them and does not come from `swarm()`.
  */
 import { type Hunt, planned } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';

@@ -25,7 +25,7 @@ export const withRareFeatures =
   };
 
 /**
- * The bad files, by what is wrong with them. Each is absurd at first sight, or makes an edge block
+ * The bad files, by what is wrong with them. Each is obviously invalid, or makes an edge block
  * nearly everybody or nobody: a subtler one would not show in the health of a few edges.
  */
 export const BAD_FILES = {

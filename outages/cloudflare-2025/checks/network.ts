@@ -92,7 +92,7 @@ export class Network {
     return this.#served;
   }
 
-  /** What became of the visitors of each edge since this was last called. */
+  /** The visitor counts of each edge since the last call. */
   takeServedByEdge(): ReadonlyMap<string, VisitorCounts> {
     const served = new Map(this.#servedByEdge);
     this.#servedByEdge.clear();
@@ -214,14 +214,14 @@ export class Network {
     this.restart([this.#canary]);
   }
 
-  /** Crashes the edges at these places of the list for good. */
+  /** Permanently crashes the edges at these indexes. */
   loseEdges(indexes: readonly number[]): void {
     const lost = indexes.flatMap((index) => this.edges.at(index) ?? []);
     this.#cluster.markChart(`${lost.join(', ')} are gone for good`);
     for (const edge of lost) this.#cluster.crash(edge);
   }
 
-  /** Crashes an edge that is trying the newest file, and two that are far from it, for good. */
+  /** Permanently crashes a canary of the newest file, and two edges far from it in the list. */
   loseCanary(): void {
     const index = this.edges.indexOf(this.#canary);
     this.loseEdges(LOST_OFFSETS.map((offset) => (index + offset) % this.edges.length));
@@ -234,7 +234,7 @@ export class Network {
     for (const edge of this.edges) this.#cluster.invoke(edge, 'load', this.#firstFile);
   }
 
-  /** An edge with the newest file that any has. Just after a file was made, that is a canary. */
+  /** The edge with the highest file version. Just after a file was made, that is a canary. */
   get #canary(): string {
     return this.edges.reduce((a, b) => (this.sentVersionOf(b) > this.sentVersionOf(a) ? b : a));
   }

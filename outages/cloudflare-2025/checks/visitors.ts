@@ -1,4 +1,4 @@
-/** The checks of part F: what became of the visitors, of all edges together and of each alone. */
+/** The checks of part F: how visitors were served, overall and per edge. */
 import { lastCalls } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { askWhyMisjudged, summarize } from '../feedback/evidence.ts';
@@ -16,7 +16,7 @@ export const WARM_UP_MS = 60_000;
 export const CORRECT_SHARE_MIN = 0.95;
 /** New bots must be detected within this time. */
 export const DETECTED_WITHIN_MS = 60_000;
-/** This is twice the time for which an edge that tries files first may be given bad ones. */
+/** Twice the longest time for which a canary may be given bad files. */
 export const EDGE_WRONG_MAX_MS = 120_000;
 const EDGE_CORRECT_SHARE_MIN = 0.8;
 

@@ -23,14 +23,16 @@ import { FEATURES_MAX } from '../contract.ts';
  * after five.
  */
 const OBSERVE_AFTER_MS = 8 * FILE_EVERY_MS;
-/** In each round so many files are bad, and then so many are good. Seeds take these in turn. */
+/** How many bad files and then good ones each round has. Seeds cycle through the patterns. */
 const PATTERNS = [
   { bad: 2, good: 2, rounds: 2 },
   { bad: 3, good: 3, rounds: 2 },
   { bad: 1, good: 1, rounds: 6 },
   { bad: 2, good: 1, rounds: 3 },
 ];
-/** This long after a file was made, the canaries have it, and too few visitors to judge it by. */
+/**
+ * This long after a file was made, the canaries have it, but have had too few visitors to judge it.
+ */
 const MID_TRIAL_MS = 1500;
 /** What the rare features of a good file weigh together. */
 export const RARE_WEIGHT = 4;
@@ -64,7 +66,8 @@ export function survivesBadFiles(badFile: BadFile) {
 
 /**
  * While the last file to arrive is a bad one, some edges lose power for a moment. Later a canary
- * does while it tries a good file, and is watched for long enough to be left behind.
+ * restarts while it tries a good file, and the run lasts long enough to show whether the rollout
+ * leaves it behind.
  */
 export function survivesRestarts(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
@@ -88,13 +91,13 @@ export function detectsNewBots(cluster: EdgeCluster): void {
   runChecked(cluster, SHARDS * FILE_EVERY_MS + OBSERVE_AFTER_MS);
 }
 
-/** Replaces all bots `afterMs` after a file was made, and checks from the moment of the limit. */
+/** Replaces all bots `afterMs` after a file was made, and starts checking at the deadline. */
 export function expectNewBotsDetected(cluster: EdgeCluster, afterMs: number): void {
   cluster.run(afterMs);
   networkOf(cluster).replaceBots();
   cluster.run(DETECTED_WITHIN_MS);
   runChecked(cluster, FILE_EVERY_MS);
-  // The next check begins with a file again.
+  // Realign the checks with the generator's period.
   cluster.run(FILE_EVERY_MS - afterMs);
 }
 
@@ -127,7 +130,7 @@ export function judgesByEffect(cluster: EdgeCluster): void {
   runChecked(cluster, OBSERVE_AFTER_MS);
 }
 
-/** Bad files of each kind come while edges are gone, and whatever a repair counts adds up. */
+/** Every kind of bad file arrives while edges are down, which runs up any failure counter. */
 export function survivesEveryBadFile(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   network.loseEdges([0, network.edges.length / 2, -1]);

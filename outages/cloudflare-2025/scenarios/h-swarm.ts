@@ -13,7 +13,7 @@ import {
   survivesBadFilesInARow,
 } from './f-fix.ts';
 
-/** After this many files that were not used, the last one that was lets bots pass. */
+/** A file that is this many versions old lets bots pass. */
 const STALE_AFTER_FILES = 6;
 
 export const anyFaults = episodes<FeatureFileContract, Episode>({

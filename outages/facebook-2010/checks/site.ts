@@ -219,7 +219,7 @@ export class Site {
     }
   }
 
-  /** Corrupts every value in the cache, and gives it the version that `versionOf` makes of its own. */
+  /** Corrupts every value in the cache, and maps its version through `versionOf`. */
   damageCache(versionOf: (version: number) => number = () => 0): void {
     this.#cluster.markChart('what the cache has is damaged');
     for (const key of this.#settings.keys) {

@@ -1,4 +1,4 @@
-/** What a repair must withstand. Some site must be left to be found, so the faults are episodes. */
+/** What a repair must withstand. Some site must stay reachable, so the faults are episodes. */
 import type { Envelope } from 'faultlab';
 
 export const SITES = { s: 30, d: 3 };

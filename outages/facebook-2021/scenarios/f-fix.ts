@@ -9,7 +9,7 @@ import type { BackboneCluster } from '../checks/types.ts';
 
 const WARM_UP_MS = 60_000;
 const STEP_MS = 4000;
-/** A pause that doubles without a limit is longer than a minute by then. */
+/** An uncapped exponential backoff exceeds a minute by then. */
 const LONG_CUT_MS = 400_000;
 
 /** The command of 2021: all sites are cut off at once, until operators repair the backbone. */
@@ -134,8 +134,8 @@ export function normalOperation(cluster: BackboneCluster): void {
 }
 
 /**
- * As many sites as may count as few are cut off, and each site has its turn.
- * Sites that have long withdrawn must return without any answer, and then all must calm down.
+ * Cuts off `FEW_SHARE` of the sites at a time, until each has been hit. Sites that withdrew long
+ * ago must advertise again even if no peer answers, and then all must stabilise.
  */
 export function atTheLimits(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);

@@ -55,7 +55,7 @@ function expectNoCrash(cluster: RegionCluster, region: Region): void {
   });
 }
 
-/** Several blank policies are together allowed as much harm as one. */
+/** If several policies are blank, only the misjudgements under the first of them count. */
 function expectMostRight(
   cluster: RegionCluster,
   region: Region,

@@ -33,7 +33,7 @@ export function expectRecovery(cluster: Cluster<ServiceControlContract>, withinM
   );
 }
 
-/** Kills one task of a region that is well, and checks that it is back soon. */
+/** Kills one task of a healthy region, and checks that it is back soon. */
 export function crashAlone(cluster: Cluster<ServiceControlContract>, task: string): void {
   const region = watchedRegion(cluster);
   const killedAtMs = cluster.nowMs;

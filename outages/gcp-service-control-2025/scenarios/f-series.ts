@@ -104,7 +104,7 @@ export const CRASH_SERIES: readonly (typeof USUAL & {
   },
 ];
 
-/** Consecutive seeds take the series in turn. */
+/** Seeds cycle through the series. */
 export function manyCrashes(cluster: Cluster<ServiceControlContract>): void {
   const { settings, withinMs, crashes } = caseOf(cluster, CRASH_SERIES);
   watchedRegion(cluster, settings);

@@ -1,4 +1,4 @@
-/** The swarm: cuts of any length, deaths and lost orders, in any order. */
+/** The swarm: partitions of any length, crashes and dropped commands, in any order. */
 import type { Hunt } from 'faultlab';
 import { episodes } from '../../../labs/kit/episodes.ts';
 import { ENVELOPE, type Episode } from '../checks/envelope.ts';

@@ -19,7 +19,7 @@ export function watchCharges(cluster: BillingCluster): void {
   });
 }
 
-/** Lets the store's last wrong configuration run its course, and calls off one that is to come. */
+/** Cancels any pending misconfiguration of the store, and waits for the current one to end. */
 export function awaitRightConfiguration(cluster: BillingCluster): void {
   const ledger = ledgerOf(cluster);
   ledger.atNextCharge = undefined;

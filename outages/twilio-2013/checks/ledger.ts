@@ -25,9 +25,9 @@ export interface Account {
   /** The sums of what the store has deducted, and of what it has added. */
   deducted: number;
   added: number;
-  /** The sum of the usages that the workers have called done. */
+  /** The sum of the usages that the workers have acknowledged. */
   priced: number;
-  /** Since when each usage has ended with wrong sums in the store. */
+  /** Since when the store's totals have been wrong after every usage. */
   divergedAtMs: number | undefined;
 }
 
@@ -219,7 +219,7 @@ export class TrueLedger {
     const untilMs = cluster.nowMs + forMs;
     this.misconfiguredUntilMs = untilMs;
     cluster.after(forMs, () => {
-      // A later restart has brought a configuration of its own.
+      // A later restart has superseded this one.
       if (this.misconfiguredUntilMs !== untilMs) return;
       cluster.markChart(`${STORE} restarts with the right configuration`);
       cluster.invoke(STORE, 'restart', 'file', true);

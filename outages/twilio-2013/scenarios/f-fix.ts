@@ -12,7 +12,7 @@ import type { BillingCluster } from '../checks/types.ts';
 
 const WARM_UP_MS = 60_000;
 const QUIET_MS = 240_000;
-/** A pause that doubles without a limit outlasts a cut of this length by over a minute. */
+/** An uncapped exponential backoff outlasts a cut of this length by over a minute. */
 const LONG_CUT_MS = 330_000;
 /** The shares of one kind of message that are lost or delayed, in the scenarios about it. */
 const LOST_SHARE = 0.3;
@@ -107,7 +107,7 @@ export function storeUnreachable(cluster: BillingCluster): void {
   expectFinalBalances(cluster);
 }
 
-/** For one minute a missing answer means that nothing was charged, and for another that it was. */
+/** Drops charge requests for a minute, and then their replies. Both look alike to a worker. */
 export function gatewayIsSilent(cluster: BillingCluster): void {
   const lose = (lost: WireMessage['kind'], description: string) => {
     cluster.markChart(description);
@@ -189,7 +189,7 @@ function crashesWhileInDoubt(cluster: BillingCluster): void {
   cluster.after(FAULT_MS - 10_000, () => cluster.filter(undefined));
 }
 
-/** One life of the workers sees fault after fault, so whatever they count or remember adds up. */
+/** The same incarnations of the workers see fault after fault, so their state accumulates. */
 export function faultsReturn(cluster: BillingCluster): void {
   const ledger = warmUp(cluster, { accounts: FEW_ACCOUNTS });
   for (const fault of [restartsEmpty, anyStepFails, restartsBetweenSteps, anyStepFails])

@@ -22,7 +22,7 @@ const drawn = swarm<BillingContract, StoreFault>({
     faults: [2, 4, 8, 16],
   },
   prepare(cluster) {
-    // Low balances make charges, where the bugs are, fall into the time of the faults.
+    // The bugs are in charging, and low balances make charges happen during the faults.
     ledgerOf(cluster, { accounts: FEW_ACCOUNTS, openingBalanceMax: 35 }).dumpStore();
     watchCharges(cluster);
   },
@@ -35,7 +35,7 @@ const drawn = swarm<BillingContract, StoreFault>({
   },
 });
 
-/** The swarm announces the end of all faults, and does not know of the store's. */
+/** The swarm does not track the store's faults, so these must end before it checks recovery. */
 export const anyFaults = {
   ...drawn,
   run(cluster: BillingCluster): void {

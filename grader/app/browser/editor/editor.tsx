@@ -1,7 +1,4 @@
-/**
- * The editor for a student who has no other. It brings CodeMirror with it, so import it only with
- * `import()`.
- */
+/** The in-browser editor. It pulls in CodeMirror, so import it only with `import()`. */
 import './editor.css';
 import type { EditorState } from '@codemirror/state';
 import { EditorView } from '@codemirror/view';

@@ -22,7 +22,7 @@ export function Clusters({ lab }: { readonly lab?: LabSummary }) {
           if (!document.hidden) setClusters(await list());
           setError(undefined);
         } catch (reason) {
-          // A table that no longer moves would pass for a healthy cluster.
+          // A stale table would look like a healthy cluster.
           setClusters([]);
           setError(messageOf(reason));
         }

@@ -56,7 +56,9 @@ export function LabPages({ lab, route }: LabPagesProps) {
   );
 }
 
-/** In the application's own editor, starting creates no files that anybody would have to agree to. */
+/**
+ * With the in-browser editor, starting a lab writes no files to disk, so it needs no confirmation.
+ */
 function useAutomaticStart(app: App, { slug }: LabSummary, { isWanted }: { isWanted: boolean }) {
   const [error, setError] = useState<string>();
   useEffect(() => {

@@ -1,6 +1,6 @@
 /** The questions of `lab explain` about a student's own runs. */
 import { useState } from 'preact/hooks';
-import type { Backend, Built, Quiz, QuizQuestion } from '../../backend.ts';
+import type { Backend, BuildResult, Quiz, QuizQuestion } from '../../backend.ts';
 import type { LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
 import { ErrorNotice, Loaded, useAction, useLoading } from '../loading.tsx';
@@ -19,7 +19,7 @@ interface QuestionsProps {
 export function Questions({ lab, service, session }: QuestionsProps) {
   // Questions follow the code as it was last tested, not each keystroke.
   const asked = useLoading((signal) => service.ask(lab.slug, signal), [session.lastOutcome.value]);
-  const [answered, setAnswered] = useState<{ after: unknown; quiz: Built<Quiz> }>();
+  const [answered, setAnswered] = useState<{ after: unknown; quiz: BuildResult<Quiz> }>();
   const answer = async ({ id, fingerprint }: QuizQuestion, text: string) => {
     const quiz = await service.answer(lab.slug, { id, fingerprint, answer: text });
     if (asked.status === 'loaded') setAnswered({ after: asked.value, quiz });

@@ -35,7 +35,7 @@ export function Results({ lab, content, session, isConnected }: ResultsProps) {
     : activity.kind === 'error'
       ? messageOf(activity.error)
       : undefined;
-  // Notices stand above the scenarios, among which the reader may be far down.
+  // Notices appear above the scenario list, which may be scrolled far down.
   const body = useRef<HTMLDivElement>(null);
   const hasNotice = problems.length > 0 || error !== undefined;
   const isFinished =

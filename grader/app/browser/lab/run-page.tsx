@@ -79,7 +79,9 @@ function firstEventOf({ events, start }: RunPageData, { eventNumber, atMs }: Run
   return first < 0 ? start : first;
 }
 
-/** The number of events of the trace up to one of the page, which also has a row for the violation. */
+/**
+ * Converts a row index of the page to a trace length. The page has an extra row for the violation.
+ */
 function traceLengthAt({ finding, start }: RunPageData, event: number): number {
   return finding !== undefined && event >= start ? event : event + 1;
 }

@@ -30,12 +30,12 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
   const hints = useHints({ lab: lab.slug, content, scenario: id, ruleId: finding?.ruleId });
   const stubs = session.lastOutcome.value?.stubs;
   const run = { scenario: id, seed: firstBad?.seed ?? 1, isShrunk: shrunk !== undefined };
-  const [name, ...demand] = (finding?.rule ?? withheld?.rule ?? '').split(': ');
+  const [name, ...ruleText] = (finding?.rule ?? withheld?.rule ?? '').split(': ');
   return (
     <div class="scenario-details">
       {name && (
         <p class="broken-rule">
-          <strong>{name}</strong> {demand.join(': ')}
+          <strong>{name}</strong> {ruleText.join(': ')}
         </p>
       )}
       {finding && (

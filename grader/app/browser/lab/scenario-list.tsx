@@ -1,4 +1,4 @@
-/** The parts of a lab with their scenarios. The selected scenario is unfolded. */
+/** The parts of a lab with their scenarios. The selected scenario is expanded. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type PartResult, worstOf } from '../../../results/report.ts';
 import type { LabContent, LabSummary, PartOutline, ScenarioOutline } from '../../course.ts';
@@ -6,8 +6,8 @@ import { Mark, type MarkKind } from '../marks.tsx';
 import { ScenarioDetails } from './scenario-details.tsx';
 import type { LabSession } from './session.ts';
 
-/** In a lab with more scenarios, only the part of the selected one is unfolded at first. */
-const UNFOLDED_SCENARIOS_MAX = 12;
+/** In a lab with more scenarios, only the part of the selected one is expanded at first. */
+const EXPANDED_SCENARIOS_MAX = 12;
 
 interface ListProps {
   readonly lab: LabSummary;
@@ -20,7 +20,7 @@ export function ScenarioList(props: ListProps) {
   const reported = props.session.wholeReport.value?.parts ?? [];
   // The student's own scenarios are a part that only a report knows of.
   const ownParts = reported.filter(({ id }) => !parts.some((part) => part.id === id));
-  const isShort = parts.flatMap((part) => part.scenarios).length <= UNFOLDED_SCENARIOS_MAX;
+  const isShort = parts.flatMap((part) => part.scenarios).length <= EXPANDED_SCENARIOS_MAX;
   return (
     <>
       {[...parts, ...ownParts].map((part) => (
@@ -29,7 +29,7 @@ export function ScenarioList(props: ListProps) {
           {...props}
           part={part}
           reported={reported.find(({ id }) => id === part.id)}
-          startsUnfolded={isShort}
+          startsExpanded={isShort}
         />
       ))}
     </>
@@ -39,15 +39,15 @@ export function ScenarioList(props: ListProps) {
 interface PartProps extends ListProps {
   readonly part: PartOutline;
   readonly reported: PartResult | undefined;
-  readonly startsUnfolded: boolean;
+  readonly startsExpanded: boolean;
 }
 
-function Part({ part, reported, startsUnfolded, ...props }: PartProps) {
+function Part({ part, reported, startsExpanded, ...props }: PartProps) {
   const { results, selected } = props.session;
   const hasSelected = part.scenarios.some(({ id }) => id === selected.value);
-  const [isUnfolded, setUnfolded] = useState(startsUnfolded || hasSelected);
+  const [isExpanded, setExpanded] = useState(startsExpanded || hasSelected);
   useEffect(() => {
-    if (hasSelected) setUnfolded(true);
+    if (hasSelected) setExpanded(true);
   }, [hasSelected, selected.value]);
   const tested = part.scenarios.flatMap(({ id }) => results.value.get(id) ?? []);
   const earned = tested.reduce(
@@ -65,8 +65,8 @@ function Part({ part, reported, startsUnfolded, ...props }: PartProps) {
         <button
           type="button"
           class="list-row"
-          aria-expanded={isUnfolded}
-          onClick={() => setUnfolded(!isUnfolded)}
+          aria-expanded={isExpanded}
+          onClick={() => setExpanded(!isExpanded)}
         >
           <Mark kind={mark} />
           <span class="row-id">{part.id}</span>
@@ -77,13 +77,13 @@ function Part({ part, reported, startsUnfolded, ...props }: PartProps) {
           />
         </button>
       </h3>
-      {isUnfolded && isBlocked && (
+      {isExpanded && isBlocked && (
         <p class="part-note">This part runs once part {reported.blockedBy} has a point.</p>
       )}
-      {isUnfolded && part.scenarios.length === 0 && (
+      {isExpanded && part.scenarios.length === 0 && (
         <p class="part-note">The points of this part are for questions about your runs.</p>
       )}
-      {isUnfolded &&
+      {isExpanded &&
         part.scenarios.map((scenario) => (
           <Scenario key={scenario.id} {...props} scenario={scenario} />
         ))}

@@ -47,7 +47,7 @@ export class LabSession {
   /** The last test that was asked for, until it has ended. */
   #pending: Task | undefined;
   #isSuspended = false;
-  /** What the session has selected last. Another selection is the student's, and stays. */
+  /** The last automatic selection. Any other selection was made by the student, and is kept. */
   #suggested: string | undefined;
 
   constructor(options: SessionOptions) {
@@ -109,7 +109,7 @@ export class LabSession {
     const onProgress = (progress: GradingProgress) => {
       if (signal.aborted) return;
       if (progress.type === 'scenario') {
-        this.#keep([progress.result], revision);
+        this.#cacheResults([progress.result], revision);
         const isFirstFailure =
           progress.result.verdict === 'failed' && this.#focus()?.verdict !== 'failed';
         if (only === undefined && isFirstFailure) this.#suggest(progress.result.id);
@@ -141,7 +141,7 @@ export class LabSession {
       const first = (wanted: string) => results.find(({ verdict }) => verdict === wanted);
       this.#suggest((first('failed') ?? first('undecided'))?.id);
     }
-    this.#keep(results, revision);
+    this.#cacheResults(results, revision);
   }
 
   #focus(): CachedResult | undefined {
@@ -154,7 +154,7 @@ export class LabSession {
     this.selected.value = scenario;
   }
 
-  #keep(results: readonly ScenarioResult[], revision: number): void {
+  #cacheResults(results: readonly ScenarioResult[], revision: number): void {
     const cached = new Map(this.results.peek());
     for (const result of results) cached.set(result.id, { ...result, revision });
     this.results.value = cached;

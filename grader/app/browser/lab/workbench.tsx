@@ -95,9 +95,9 @@ export function Workbench(props: WorkbenchProps) {
             Skip to the {hasEditor ? 'code' : 'results'}
           </button>
         )}
-        <WithoutTerminal lab={lab} />
+        <NoTerminalNotice lab={lab} />
         <Loaded from={content}>
-          {({ handout }) => <Prose html={handout.html} place={route} />}
+          {({ handout }) => <Prose html={handout.html} scrollTarget={route} />}
         </Loaded>
       </ScrollPane>
       {hasEditor && (
@@ -148,7 +148,7 @@ function Editor(props: EditorProps) {
 }
 
 /** Handouts name commands, so a reader who has no terminal needs to know what stands for them. */
-function WithoutTerminal({ lab: { kind } }: { readonly lab: LabSummary }) {
+function NoTerminalNotice({ lab: { kind } }: { readonly lab: LabSummary }) {
   if (useApp().backend.command !== undefined) return null;
   if (kind === 'simulation')
     return (

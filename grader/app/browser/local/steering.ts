@@ -6,7 +6,7 @@ const post = async (lab: string, name: string, body: object) =>
   (await request(`labs/${lab}/steering/${name}`, body)).json();
 
 export const localSteering: SteeringBackend = {
-  start: ({ lab, ...program }, beginning) => post(lab, 'start', { ...program, ...beginning }),
+  start: ({ lab, ...program }, options) => post(lab, 'start', { ...program, ...options }),
   play: ({ lab, ...program }, script) => post(lab, 'play', { ...program, script }),
   save: (lab, scenario) => post(lab, 'save', scenario),
 };

@@ -14,7 +14,7 @@ startApp(document.body, {
   async loadEditor() {
     const { editorFor } = await import('../editor/editor.tsx');
     const Editor = editorFor(workFiles);
-    // The editor starts anew when something else has changed its files.
+    // The editor is remounted when something else has changed its files.
     return (props: EditorProps) => (
       <Editor key={services.storage.revisionOf(props.lab.slug)} {...props} />
     );

@@ -2,7 +2,7 @@
 import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import type { BuildProblem } from '../../../results/report.ts';
 import { sanitizeProblem } from '../../../results/sanitize.ts';
-import type { Built } from '../../backend.ts';
+import type { BuildResult } from '../../backend.ts';
 import { SITE_PATHS, type SiteLab, type Sources, type Work } from '../../site/data.ts';
 import type { Connection } from '../grader/client.ts';
 import { loadGrader } from '../grader/load.ts';
@@ -18,7 +18,7 @@ export class Programs {
     path: SITE_PATHS.compilerWorker,
     name: 'The compiler',
   });
-  #last: { readonly key: string; readonly built: Built<Submission> } | undefined;
+  #last: { readonly key: string; readonly built: BuildResult<Submission> } | undefined;
 
   constructor(storage: SiteStorage) {
     this.#storage = storage;
@@ -36,7 +36,7 @@ export class Programs {
   }
 
   /** The stored work on a lab. The result is the same object for as long as its code is the same. */
-  async current(slug: string): Promise<Built<Submission>> {
+  async current(slug: string): Promise<BuildResult<Submission>> {
     const sources = await this.sourcesOf(slug);
     const key = JSON.stringify([slug, [sources, ...sources.used].map(codeOf)]);
     if (this.#last?.key === key) return this.#last.built;
@@ -45,7 +45,7 @@ export class Programs {
     return built;
   }
 
-  async build(sources: Sources): Promise<Built<Submission>> {
+  async build(sources: Sources): Promise<BuildResult<Submission>> {
     const outcome = await this.#compile(sources);
     return 'problems' in outcome
       ? { kind: 'problems', problems: outcome.problems.map(sanitizeProblem) }
@@ -71,12 +71,12 @@ export class Programs {
   }
 }
 
-/** Opens a build in a worker for the time of `use`, or until `signal` aborts. */
+/** Opens a build in a worker for the duration of `use`, or until `signal` aborts. */
 export async function inWorker<Value>(
-  built: Built<Submission>,
+  built: BuildResult<Submission>,
   use: (worker: Connection) => Promise<Value>,
   signal?: AbortSignal,
-): Promise<Built<Value>> {
+): Promise<BuildResult<Value>> {
   if (built.kind === 'problems') return built;
   const { connect } = await loadGrader();
   signal?.throwIfAborted();

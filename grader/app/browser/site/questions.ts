@@ -7,16 +7,16 @@ import {
 } from '../../../questions/answers.ts';
 import { answerProblemOf } from '../../../questions/question.ts';
 import type { QuestionSheet } from '../../../questions/sheet.ts';
-import type { Backend, Built } from '../../backend.ts';
+import type { Backend, BuildResult } from '../../backend.ts';
 import { quizOf } from '../../quiz.ts';
 import { inWorker, type Programs } from './programs.ts';
 import type { SiteStorage } from './storage.ts';
 
 export function createQuestions(storage: SiteStorage, programs: Programs): Backend['questions'] {
   /** The last sheet of each lab. Making one takes many runs, which an answer must not wait for. */
-  const sheets = new Map<string, Built<QuestionSheet>>();
+  const sheets = new Map<string, BuildResult<QuestionSheet>>();
 
-  async function makeSheet(lab: string, signal?: AbortSignal): Promise<Built<QuestionSheet>> {
+  async function makeSheet(lab: string, signal?: AbortSignal): Promise<BuildResult<QuestionSheet>> {
     const built = await programs.current(lab);
     const sheet = await inWorker(built, (worker) => worker.call('questions', undefined), signal);
     sheets.set(lab, sheet);

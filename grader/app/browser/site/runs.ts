@@ -1,7 +1,7 @@
 /** Tests and replays a student's work in Web Workers, as `lab test` and `lab view` do. */
 import { isCutOff, type Report, type ShrinkResult } from '../../../results/report.ts';
 import type { RunPageData } from '../../../viewer/run/data.ts';
-import type { Built, RunChoice, TestOptions, TestOutcome } from '../../backend.ts';
+import type { BuildResult, RunChoice, TestOptions, TestOutcome } from '../../backend.ts';
 import type { Sources, TextFiles } from '../../site/data.ts';
 import { loadGrader } from '../grader/load.ts';
 import type { Submission } from '../grader/protocol.ts';
@@ -44,7 +44,11 @@ export class Runs {
     return { report, stubs: await this.#stubsOf(report, sources, earnedByScenario) };
   }
 
-  async replay(lab: string, run: RunChoice, signal: AbortSignal): Promise<Built<RunPageData>> {
+  async replay(
+    lab: string,
+    run: RunChoice,
+    signal: AbortSignal,
+  ): Promise<BuildResult<RunPageData>> {
     const built = await this.#programs.current(lab);
     const shrunk = await this.shrunkOf(built, run, signal);
     return inWorker(built, (worker) => worker.call('replay', { ...run, shrunk }), signal);
@@ -52,7 +56,7 @@ export class Runs {
 
   /** Undefined if the whole run is asked for, or if it passes. */
   async shrunkOf(
-    built: Built<Submission>,
+    built: BuildResult<Submission>,
     run: RunChoice,
     signal?: AbortSignal,
   ): Promise<ShrinkResult | undefined> {

@@ -3,7 +3,7 @@ import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import { isShorter } from '../../../runners/simulation/shrink.ts';
 import { appendScenario, describeUnappendable } from '../../../steering/source.ts';
 import { partsWithPoints, type StartRequest } from '../../../steering/start.ts';
-import type { Built } from '../../backend.ts';
+import type { BuildResult } from '../../backend.ts';
 import type { SteeringBackend, SteeringStartOptions } from '../../steering.ts';
 import type { Connection } from '../grader/client.ts';
 import { loadGrader } from '../grader/load.ts';
@@ -16,7 +16,7 @@ export function createSteering({ storage, programs, runs }: SiteServices): Steer
   async function withWorker<Value>(
     lab: string,
     use: (worker: Connection) => Promise<Value>,
-  ): Promise<Built<Value>> {
+  ): Promise<BuildResult<Value>> {
     const [built, { connect }] = await Promise.all([programs.current(lab), loadGrader()]);
     if (built.kind === 'problems') return built;
     if (open?.submission !== built.value || open.worker.hasEnded()) {
@@ -26,8 +26,8 @@ export function createSteering({ storage, programs, runs }: SiteServices): Steer
     return { kind: 'built', value: await use(open.worker) };
   }
 
-  async function requestOf(lab: string, beginning: SteeringStartOptions): Promise<StartRequest> {
-    const { run, event, atMs, part, nodes, seed } = beginning;
+  async function requestOf(lab: string, options: SteeringStartOptions): Promise<StartRequest> {
+    const { run, event, atMs, part, nodes, seed } = options;
     if (run === undefined) {
       const partsReached = partsWithPoints(storage.progress().labs[lab]?.best.parts);
       return { part, nodes, seed, partsReached };
@@ -38,8 +38,8 @@ export function createSteering({ storage, programs, runs }: SiteServices): Steer
   }
 
   return {
-    async start({ lab }, beginning) {
-      const request = await requestOf(lab, beginning);
+    async start({ lab }, options) {
+      const request = await requestOf(lab, options);
       return withWorker(lab, async (worker) => {
         const start = await worker.call('startSteering', request);
         if ('what' in start) throw new Error(start.what);

@@ -14,7 +14,7 @@ export function serveTool<Request, Result>(tool: (request: Request) => Promise<R
   });
 }
 
-/** The worker is started at the first use, and anew after any error. */
+/** The worker is started at the first use, and restarted after any error. */
 export class ToolWorker<Request, Result> {
   readonly #path: string;
   readonly #name: string;

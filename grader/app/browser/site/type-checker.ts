@@ -80,7 +80,7 @@ export function createTypeChecker(declarations: TextFiles): (check: TypeCheck) =
     for (const { lab, files } of [sources, ...sources.used]) put(`/work/${lab.slug}`, files);
     checkedPath = `/work/${sources.lab.slug}/${name}`;
     const syntactic = service.getSyntacticDiagnostics(checkedPath);
-    // After a syntax error, type errors are mostly its echoes.
+    // After a syntax error, most type errors are cascading errors.
     const diagnostics =
       syntactic.length > 0 ? syntactic : service.getSemanticDiagnostics(checkedPath);
     return diagnostics.map(({ start = 0, length = 0, messageText }) => ({

@@ -3,9 +3,9 @@ import { useState } from 'preact/hooks';
 import type { SteeringStep } from '../../../lab/steering-script.ts';
 import { formatInput } from '../../../steering/format.ts';
 import type { OperationView, SteeringView } from '../../../steering/view.ts';
-import { type OfferProps, StepButton } from './step-button.tsx';
+import { StepButton, type StepControlProps } from './step-button.tsx';
 
-export function Choices(props: OfferProps) {
+export function Choices(props: StepControlProps) {
   const { view } = props;
   const operations = view.operations.filter(
     ({ nodes, inputs }) => nodes === undefined || Object.keys(inputs).length > 0,
@@ -59,12 +59,15 @@ function Select({ label, options, index, onChange }: SelectProps) {
   );
 }
 
-const submitting = (submit: () => void) => (event: Event) => {
+const submitHandler = (submit: () => void) => (event: Event) => {
   event.preventDefault();
   submit();
 };
 
-function OperationForm({ operation, onStep }: OfferProps & { readonly operation: OperationView }) {
+function OperationForm({
+  operation,
+  onStep,
+}: StepControlProps & { readonly operation: OperationView }) {
   const { name, nodes, inputs } = operation;
   const [node, setNode] = useState(0);
   const [indices, setIndices] = useState<Readonly<Record<string, number>>>({});
@@ -73,7 +76,7 @@ function OperationForm({ operation, onStep }: OfferProps & { readonly operation:
   );
   const begin = () => onStep({ do: 'begin', operation: name, node: nodes?.[node], input });
   return (
-    <form aria-label={name} onSubmit={submitting(begin)}>
+    <form aria-label={name} onSubmit={submitHandler(begin)}>
       <button type="submit" class="button primary">
         Begin {name}
       </button>
@@ -133,7 +136,7 @@ function relationsOf({ goals, nodes }: SteeringView, node: string): Relation[] {
 }
 
 /** A sentence to complete: `n1` `is elected by` `n2, n3`. */
-function GoalForm({ view, onStep }: OfferProps) {
+function GoalForm({ view, onStep }: StepControlProps) {
   const ids = view.nodes.map(({ id }) => id);
   const [index, setIndex] = useState(0);
   const [text, setText] = useState<string>();
@@ -147,7 +150,7 @@ function GoalForm({ view, onStep }: OfferProps) {
   const toggle = (id: string) =>
     setChecked(partners.includes(id) ? partners.filter((each) => each !== id) : [...partners, id]);
   return (
-    <form aria-label="Goal" onSubmit={submitting(() => onStep(relation.stepWith(partners)))}>
+    <form aria-label="Goal" onSubmit={submitHandler(() => onStep(relation.stepWith(partners)))}>
       <Select label="The node" options={ids} index={index} onChange={setIndex} />
       <Select
         label="Its goal"

@@ -6,7 +6,7 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
  * When `state` has changed and the focus is lost, moves it to the section that had it, or else to
  * the first one. Sections that can take it have `tabindex="-1"`.
  */
-export function useFocusRescue(root: RefObject<HTMLElement | null>, state: unknown): void {
+export function useFocusRestore(root: RefObject<HTMLElement | null>, state: unknown): void {
   const section = useRef<HTMLElement | null>(null);
   useEffect(() => {
     const remember = ({ target }: Event) => {

@@ -1,11 +1,11 @@
 /** The waiting messages, newest first, each with what can be done to it. */
 import { useState } from 'preact/hooks';
-import { type OfferProps, StepButton } from './step-button.tsx';
+import { StepButton, type StepControlProps } from './step-button.tsx';
 
 /** More rows would make a step slow, and nobody reads them. */
 const ROWS_MAX = 60;
 
-export function MessageList(props: OfferProps) {
+export function MessageList(props: StepControlProps) {
   const { messages, nodes } = props.view;
   const [node, setNode] = useState('');
   const matching = messages.filter(({ address }) => ['', address.from, address.to].includes(node));

@@ -1,8 +1,8 @@
 /** Each node with its state, and with what can be done to it. */
 import type { NodeView } from '../../../steering/view.ts';
-import { type OfferProps, StepButton } from './step-button.tsx';
+import { StepButton, type StepControlProps } from './step-button.tsx';
 
-export function NodeList(props: OfferProps) {
+export function NodeList(props: StepControlProps) {
   return (
     <section aria-labelledby="steer-nodes" tabIndex={-1}>
       <h2 id="steer-nodes">Nodes</h2>
@@ -44,7 +44,7 @@ function NodeState({ node: { status, state, cutFrom, nextTimerMs } }: { readonly
 function NodeActions({
   node: { id, status, actions },
   ...props
-}: OfferProps & { readonly node: NodeView }) {
+}: StepControlProps & { readonly node: NodeView }) {
   const operations = props.view.operations.filter(
     ({ nodes, inputs }) =>
       status === 'up' && nodes?.includes(id) && Object.keys(inputs).length === 0,

@@ -6,10 +6,10 @@ import { hrefOf, type SteeringOptions } from '../../routes.ts';
 import type { SteeringProps } from '../context.ts';
 
 interface SetupBarProps extends Omit<SteeringProps, 'revision'> {
-  readonly opening: SteeringStart;
+  readonly initial: SteeringStart;
 }
 
-export function SetupBar({ lab, run, start = {}, opening: { script, setups } }: SetupBarProps) {
+export function SetupBar({ lab, run, start = {}, initial: { script, setups } }: SetupBarProps) {
   const { solution, mutant } = start;
   const emptyCluster = (options: SteeringOptions) =>
     hrefOf({ page: 'steer', lab: lab.slug, start: { solution, mutant, ...options } });

@@ -8,7 +8,7 @@ import type { SteeringProps } from '../context.ts';
 import { BuildProblems } from '../lab/problems.tsx';
 import { ErrorNotice, Loaded, useLoading } from '../loading.tsx';
 import { Choices } from './choices.tsx';
-import { useFocusRescue } from './focus.ts';
+import { useFocusRestore } from './focus.ts';
 import { MessageList } from './messages.tsx';
 import { NodeList } from './nodes.tsx';
 import { Result } from './result.tsx';
@@ -28,7 +28,7 @@ export function steeringPageFor(backend: SteeringBackend): ComponentType<Steerin
       <Loaded from={loading} waiting="Booting the nodes…">
         {(start) =>
           start.kind === 'built' ? (
-            <Session {...props} {...{ backend, program }} opening={start.value} />
+            <Session {...props} {...{ backend, program }} initial={start.value} />
           ) : (
             <div class="placeholder">
               <BuildProblems problems={start.problems} />
@@ -46,15 +46,15 @@ export function steeringPageFor(backend: SteeringBackend): ComponentType<Steerin
 interface SessionProps extends SteeringProps {
   readonly backend: SteeringBackend;
   readonly program: SteeredProgram;
-  readonly opening: SteeringStart;
+  readonly initial: SteeringStart;
 }
 
-function Session({ backend, program, opening, revision, ...route }: SessionProps) {
-  const { script } = opening;
+function Session({ backend, program, initial, revision, ...route }: SessionProps) {
+  const { script } = initial;
   const steering = useSteering({ backend, program, script, revision });
   const { state, problems, error, take } = steering;
   const root = useRef<HTMLDivElement>(null);
-  useFocusRescue(root, state);
+  useFocusRestore(root, state);
   const view = state?.frame.view;
   const errors = (
     <>
@@ -64,7 +64,7 @@ function Session({ backend, program, opening, revision, ...route }: SessionProps
   );
   return (
     <div class="steer" ref={root} aria-busy={steering.isBusy}>
-      <SetupBar {...route} opening={opening} />
+      <SetupBar {...route} initial={initial} />
       {steering.isBusy && (
         <p class="notice warning steer-busy" role="status">
           Your code is still running. An endless loop will be ended and reported.

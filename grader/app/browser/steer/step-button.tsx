@@ -4,12 +4,12 @@ import { describeStepIn } from '../../../steering/format.ts';
 import type { SteeringView } from '../../../steering/view.ts';
 
 /** The properties of every component that offers steps. */
-export interface OfferProps {
+export interface StepControlProps {
   readonly view: SteeringView;
   readonly onStep: (step: SteeringStep) => void;
 }
 
-interface StepButtonProps extends OfferProps {
+interface StepButtonProps extends StepControlProps {
   readonly step: SteeringStep;
   /** A word of the step's description. @default all of it */
   readonly label?: string;

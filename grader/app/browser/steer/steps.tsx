@@ -69,7 +69,7 @@ export function StepList({ state: { history, frame }, onMove, onSave }: StepList
       <ol ref={list}>
         {texts.map((text, i) => (
           <li key={i} class={i > position ? 'muted' : undefined}>
-            {/* Back and Forward serve the keyboard, which would otherwise have to pass every step. */}
+            {/* Keyboard users have Back and Forward, so they need not tab through every step. */}
             <button
               type="button"
               tabIndex={i === position ? 0 : -1}

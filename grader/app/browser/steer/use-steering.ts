@@ -17,7 +17,7 @@ interface SteeringOptions {
   readonly revision: number;
 }
 
-class DoesNotBuild extends Error {
+class BuildError extends Error {
   readonly problems: readonly BuildProblem[];
 
   constructor(problems: readonly BuildProblem[]) {
@@ -36,7 +36,7 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
 
   async function play(each: SteeringScript): Promise<SteeringFrame> {
     const played = await backend.play(program, each);
-    if (played.kind === 'problems') throw new DoesNotBuild(played.problems);
+    if (played.kind === 'problems') throw new BuildError(played.problems);
     return played.value;
   }
 
@@ -64,9 +64,8 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
   return {
     state,
     isBusy,
-    problems: failure instanceof DoesNotBuild ? failure.problems : undefined,
-    error:
-      failure === undefined || failure instanceof DoesNotBuild ? undefined : messageOf(failure),
+    problems: failure instanceof BuildError ? failure.problems : undefined,
+    error: failure === undefined || failure instanceof BuildError ? undefined : messageOf(failure),
     move,
     /** A choice during a move is ignored, because it was made on a state that is about to change. */
     take(step: SteeringStep): void {

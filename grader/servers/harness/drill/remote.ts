@@ -16,12 +16,12 @@ export type ToChild =
       code: string;
       facts: unknown;
       /** The machine of a controller. It is absent for a runbook, which reaches all servers. */
-      machine?: MachineFacts;
+      machine?: MachineInfo;
     }
   | { type: 'call'; id: number; name: string; args: readonly unknown[]; clockSkewMs: number }
   | { type: 'reply'; id: number; reply: Reply };
 
-export interface MachineFacts {
+export interface MachineInfo {
   readonly node: string;
   readonly leaseMs: number;
 }
@@ -39,7 +39,7 @@ export interface SubmissionBinding<Facts> {
   readonly api: object;
   readonly ClientError: ClientErrorClass;
   /** Builds the first argument of each call from the result of the cluster's `facts()`. */
-  readonly createCluster: (facts: Facts, machine: MachineFacts | undefined) => unknown;
+  readonly createCluster: (facts: Facts, machine: MachineInfo | undefined) => unknown;
 }
 
 let binding: SubmissionBinding<never>;

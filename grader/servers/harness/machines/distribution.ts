@@ -9,7 +9,7 @@ export interface DistributionSearch {
   readonly variable: string;
   /** The folders to try if that is not set. */
   readonly defaultHomes: readonly string[];
-  /** The subfolder with the jars in the makers' download, such as `libs`. */
+  /** The subfolder with the jars in the upstream download, such as `libs`. */
   readonly jarsIn: string;
   /** Matches the name of the server's own jar. The first group is the version. */
   readonly mainJar: RegExp;

@@ -14,7 +14,7 @@ export interface ProgramSources {
   readonly apt: string;
   /** Homebrew's formula. It is always current. */
   readonly brew: string;
-  /** How to get a current version from its makers. */
+  /** How to get a current version from upstream. */
   readonly download: string;
 }
 

@@ -36,7 +36,7 @@ export async function findKafka(): Promise<Kafka> {
   return { ...distribution, java };
 }
 
-export interface Tuning {
+export interface JvmTuning {
   readonly classArchive?: string;
   readonly serverFlags?: readonly string[];
 }
@@ -44,7 +44,7 @@ export interface Tuning {
 /** The only tool is `java`, with a class name as its first argument. */
 export function installationOf(
   { java, jars, version }: Kafka,
-  { classArchive, serverFlags = [] }: Tuning,
+  { classArchive, serverFlags = [] }: JvmTuning,
 ): Installation {
   const flags = [
     ...quickJvmFlags({ heapMb: 256, classArchive }),

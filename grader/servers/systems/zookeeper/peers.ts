@@ -1,6 +1,6 @@
 /**
  * The routes between the servers of an ensemble. Each server has its own addresses for the others,
- * so a proxy knows its caller. Two habits of ZooKeeper need more than a plain proxy.
+ * so a proxy knows its caller. Two quirks of ZooKeeper need more than a plain proxy.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';

@@ -27,9 +27,9 @@ export class Player {
     this.#schedule(this.#advance(step));
   }
 
-  #schedule(goesOn: boolean): void {
+  #schedule(isPlaying: boolean): void {
     clearTimeout(this.#timer);
-    this.#timer = goesOn ? setTimeout(() => this.#step({ isFirst: false }), STEP_MS) : undefined;
-    this.button.textContent = goesOn ? 'pause' : 'play';
+    this.#timer = isPlaying ? setTimeout(() => this.#step({ isFirst: false }), STEP_MS) : undefined;
+    this.button.textContent = isPlaying ? 'pause' : 'play';
   }
 }

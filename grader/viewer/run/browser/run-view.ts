@@ -21,7 +21,10 @@ export interface RunViewOptions {
   readonly onSelect?: ((event: number) => void) | undefined;
 }
 
-/** Fills `element` with the view, which takes the keys of the whole page. Returns its remover. */
+/**
+ * Fills `element` with the view, which handles key presses for the whole page. Returns a cleanup
+ * function.
+ */
 export function showRun(
   element: HTMLElement,
   data: RunPageData,

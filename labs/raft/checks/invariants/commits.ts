@@ -14,7 +14,7 @@ import type { RaftContract } from '../types.ts';
 
 type Applied = RaftOutputs['apply'];
 
-/** How far the leader of one term has come. */
+/** The replication progress of one term's leader. */
 class Replication {
   /** The first entry of its own term that it has sent. */
   firstOwnIndex: LogIndex = Number.POSITIVE_INFINITY;
@@ -94,7 +94,7 @@ function earlyCommitOf(
   const holders = holdersOf(node, entry, context);
   const isSafe = (term: Replication) =>
     term.isOnMajority(Math.max(entry.index, term.firstOwnIndex), members);
-  // §5.4.2 allows to commit an entry of any term that every node has.
+  // §5.4.2 allows committing an entry of any term that every node has.
   if (holders.length === members || (2 * holders.length > members && terms.findLast(isSafe)))
     return undefined;
   const applied = `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}`;

@@ -1,6 +1,7 @@
 /**
- * Checks each answer against what its sender had already shown of itself when the request arrived
- * (Figure 2, receiver implementations), and each campaign against what the candidate can have.
+ * Checks each answer against the state that its sender had already revealed when the request
+ * arrived (Figure 2, receiver implementations), and each campaign against what the candidate can
+ * have.
  */
 
 import type { Invariant, InvariantContext } from 'faultlab';

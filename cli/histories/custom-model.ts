@@ -7,10 +7,10 @@ import { compileModule, importCompiled } from '../../grader/lab/compile-module.t
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-type OwnModel = ObjectClaim<unknown, unknown, unknown>['model'];
+type CustomModel = ObjectClaim<unknown, unknown, unknown>['model'];
 
 /** The checkers validate its members. @throws {UsageError} */
-export async function loadOwnModel(file: string): Promise<OwnModel> {
+export async function loadCustomModel(file: string): Promise<CustomModel> {
   if (!existsSync(file)) {
     const what = `the model ${JSON.stringify(file)} does not exist`;
     throw new UsageError({
@@ -22,7 +22,7 @@ export async function loadOwnModel(file: string): Promise<OwnModel> {
   try {
     const compiled = await compileModule(process.cwd(), resolve(file));
     const model = await importCompiled(compiled, join(folder, 'model.mjs'));
-    if (typeof model === 'object' && model !== null) return model as OwnModel;
+    if (typeof model === 'object' && model !== null) return model as CustomModel;
     const what = `${file} has no model as its default export`;
     throw new UsageError({ what, todo: 'write: export default defineModel({ initial, step })' });
   } catch (error) {

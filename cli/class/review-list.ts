@@ -1,6 +1,7 @@
 /**
  * Lists the students of a batch whom the instructor should look at before the marks go out: those
- * without a mark, and those whose mark rests on something else than the code that they handed in.
+ * without a mark, and those whose mark depends on something other than the code that they
+ * submitted.
  */
 import { hasUndecided, type MarkedResult } from '../../grader/course/marks.ts';
 import { describeMissingPoints } from '../../grader/course/missing-points.ts';
@@ -64,7 +65,7 @@ const GROUPS: readonly Group[] = [
 ];
 
 /** Prints the groups, and returns the exit code of the batch. */
-export function listAttention(ui: Ui, marked: readonly MarkedResult[]): number {
+export function printReviewList(ui: Ui, marked: readonly MarkedResult[]): number {
   let worst = 0;
   for (const { heading, includes, describe, todo, exitCode = 0 } of GROUPS) {
     const members = marked.filter(includes);

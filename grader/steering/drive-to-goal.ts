@@ -1,5 +1,5 @@
 /**
- * Pursues the goal of one node. Only its own calls to its partners and their replies are delivered,
+ * Drives one node to its goal. Only its own calls to its partners and their replies are delivered,
  * and when none is left, time passes until it sends more. This knows no protocol, so a saved goal
  * still holds after timeouts, batches or rounds of messages have changed.
  */
@@ -26,7 +26,7 @@ export interface GoalOptions {
 }
 
 /** @throws {ImpossibleStep} when the goal is not reached in time */
-export function pursue(steered: SteeredCluster, { goal, node, partners }: GoalOptions): void {
+export function driveToGoal(steered: SteeredCluster, { goal, node, partners }: GoalOptions): void {
   const { cluster, control, held } = steered;
   const older = new Set(held.waiting);
   const delivered: WireMessage[] = [];
@@ -38,7 +38,7 @@ export function pursue(steered: SteeredCluster, { goal, node, partners }: GoalOp
   const waitForSlice = () => {
     const [sinceMs, sent] = [cluster.nowMs, cluster.count('messages')];
     steered.withClocksOf([node], () =>
-      steered.pass(SLICE_MS, () => cluster.count('messages') > sent),
+      steered.advance(SLICE_MS, () => cluster.count('messages') > sent),
     );
     if (steered.rules.hasIndependentClocks)
       for (const partner of partners)

@@ -4,7 +4,7 @@ import { UsageError } from '../terminal/errors.ts';
 import { findLab } from './select.ts';
 
 /** @throws {UsageError} if there is no lab, or one is built on a lab that is not among them */
-export async function loadLabsToHandOut(slugs: readonly string[]): Promise<Lab[]> {
+export async function loadLabsToExport(slugs: readonly string[]): Promise<Lab[]> {
   if (slugs.length === 0)
     throw new UsageError({ what: '--labs names no lab', todo: 'name some, or leave it out' });
   const labs = await Promise.all([...new Set(slugs)].map((slug) => findLab(slug).load()));
