@@ -1,6 +1,7 @@
 /**
  * Compares this checkout with another commit, on the same machine in one run. The two take turns,
- * and each ratio is the median over the pairs. Run: COMMIT=main PAIRS=3 npm run bench -- versus
+ * and each ratio is the median over the pairs.
+ * Run: COMMIT=main PAIRS=3 npm run bench -- versus
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

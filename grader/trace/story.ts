@@ -111,7 +111,7 @@ export function storyOf(
   const best = [...recent, ...losses, ...outputs]
     .sort((a, b) => b.weight - a.weight || b.i - a.i)
     .slice(0, EVENTS_MAX);
-  return withoutLoneEnds(best, records)
+  return withoutUnpairedEnds(best, records)
     .sort((a, b) => a.i - b.i)
     .map(({ record, merged }) => ({
       atMs: record.atMs,
@@ -120,8 +120,8 @@ export function storyOf(
     }));
 }
 
-/** Drops the end of a fault if its beginning has found no room. */
-function withoutLoneEnds(
+/** Drops the end of a fault if its beginning did not fit. */
+function withoutUnpairedEnds(
   story: readonly Candidate[],
   records: readonly TraceRecord[],
 ): Candidate[] {

@@ -5,7 +5,7 @@ import { recordCalls } from '../kit/calls.ts';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { gossipChecker } from './checks/gossip.ts';
-import { trackHorizons } from './checks/set-knowledge.ts';
+import { trackCausality } from './checks/set-knowledge.ts';
 import { sharedSetChecker } from './checks/shared-set.ts';
 import { stateChecker } from './checks/states.ts';
 import { steering } from './checks/steering.ts';
@@ -70,7 +70,7 @@ export default defineLab({
   diagnose,
   invariants: ({ nodes }) => [
     ...(hasKind(nodes, 'g') ? [recordCalls()] : []),
-    ...(hasKind(nodes, 's') ? [trackHorizons()] : []),
+    ...(hasKind(nodes, 's') ? [trackCausality()] : []),
   ],
   clauses,
   envelope,

@@ -27,11 +27,11 @@ import {
 } from './scenarios/f-fix.ts';
 import {
   everyLossOfMajority,
-  everyShape,
+  everyTopology,
   LONG_FAULTS,
   longFaults,
-  SHAPE_GROUPS,
-} from './scenarios/f-shapes.ts';
+  TOPOLOGY_GROUPS,
+} from './scenarios/f-topologies.ts';
 import { hunts } from './scenarios/h-episodes.ts';
 import { everyLinkCounts, nobodyLeadsForLong } from './scenarios/r-reproduce.ts';
 
@@ -195,9 +195,9 @@ export default defineOutage<PartialPartitionContract>({
       title: 'the leader stays under every pattern of dead links that leaves it a majority',
       points: 3,
       nodes: NODES,
-      seeds: seedsFor(SHAPE_GROUPS),
+      seeds: seedsFor(TOPOLOGY_GROUPS),
       lookAt: 'who hears whom in this pattern, and what is left over from the one before?',
-      run: everyShape,
+      run: everyTopology,
     },
     {
       id: 'F14',

@@ -87,7 +87,7 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'independent',
-    what: 'Written from the handout alone: a timer ends the service, no pauses, the neediest server first.',
+    what: 'Written from the handout alone: a timer ends the service, no pauses, the stalest server first.',
     edit: fromIndependent('admit.ts', 'renew.ts'),
   },
 ];

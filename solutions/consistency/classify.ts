@@ -1,4 +1,4 @@
-/** Part D: a store keeps what survives the experiments that would break it on any weaker store. */
+/** Part D: a guarantee holds if it survives the experiments that break it on any weaker store. */
 import { inTurn } from './compose.ts';
 import {
   type Experiment,

@@ -32,7 +32,7 @@ export function inTurn(...stages: Experiment[]): Experiment {
 }
 
 /**
- * Runs a stage for each node that may be the leader. A wrong guess must not depose the real item.
+ * Runs a stage for each node that may be the leader. A wrong guess must not depose the real leader.
  */
 export const forEachLeader = (
   stage: (leader: NodeName, second: NodeName, third: NodeName) => Experiment,

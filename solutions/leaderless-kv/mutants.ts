@@ -397,7 +397,7 @@ export default defineMutants([
     killedBy: 'C1',
     bug: 'A sloppy call asks all nodes at once, and takes the first two answers.',
     find: 'list.slice(0, OWNERS).map',
-    replace: '[...list.slice(0, OWNERS), ...standIns.splice(0)].map',
+    replace: '[...list.slice(0, OWNERS), ...fallbacks.splice(0)].map',
   }),
   {
     name: 'stand-in-counted-twice',
@@ -409,7 +409,7 @@ export default defineMutants([
         file: 'replica.ts',
         find: 'const answers = new Map<NodeId, Answer>();',
         replace:
-          'const answers = new Map<NodeId, Answer>();\nstandIns.push(...standIns);\nlet count = 0;',
+          'const answers = new Map<NodeId, Answer>();\nfallbacks.push(...fallbacks);\nlet count = 0;',
       },
       { file: 'replica.ts', find: 'answers.size ===', replace: '++count ===' },
     ],
@@ -589,7 +589,7 @@ export default defineMutants([
     bug: 'Stand-ins are asked after 100 ms, when slow owners may still answer.',
     find: 'void Promise.all(list',
     replace:
-      'setTimeout(() => answers.size < NEEDED[level] && standIns.forEach(async (node) => { const answer = await ask(node); if (answer !== undefined && answers.set(node, answer).size === NEEDED[level]) resolve(answers); }), 100);\nvoid Promise.all(list',
+      'setTimeout(() => answers.size < NEEDED[level] && fallbacks.forEach(async (node) => { const answer = await ask(node); if (answer !== undefined && answers.set(node, answer).size === NEEDED[level]) resolve(answers); }), 100);\nvoid Promise.all(list',
   }),
   replica('few-hints-a-round', {
     killedBy: 'C8',

@@ -89,13 +89,13 @@ export default class Replica implements ReplicaLike {
    */
   #gather<Answer>(key: string, level: Level, ask: (node: NodeId) => Promise<Answer | undefined>) {
     const list = this.#ring.preferenceList(key);
-    const standIns = level === 'sloppy' ? list.slice(OWNERS) : [];
+    const fallbacks = level === 'sloppy' ? list.slice(OWNERS) : [];
     const answers = new Map<NodeId, Answer>();
     return new Promise<Map<NodeId, Answer> | undefined>((resolve) => {
       const tryNode = async (node: NodeId | undefined): Promise<void> => {
         if (node === undefined) return;
         const answer = await ask(node);
-        if (answer === undefined) return tryNode(standIns.shift());
+        if (answer === undefined) return tryNode(fallbacks.shift());
         answers.set(node, answer);
         if (answers.size === NEEDED[level]) resolve(answers);
       };

@@ -362,8 +362,8 @@ export default defineMutants([
   member('leaves-when-all-know', {
     bug: 'leave waits for an answer of every member, even of one that has crashed.',
     killedBy: 'C2',
-    find: 'round < LEAVE_ROUNDS && untold.size > mayRemain',
-    replace: 'untold.size > 0',
+    find: 'round < LEAVE_ROUNDS && unacked.size > mayRemain',
+    replace: 'unacked.size > 0',
   }),
   memberList('suspicion-beats-leaving', {
     bug: 'A member that has left does not answer, and that suspicion wins against the news that it left.',
@@ -443,11 +443,11 @@ export default defineMutants([
     bug: 'A member that leaves tells one other, which may crash before it has passed that on.',
     killedBy: 'C9',
     edit: [
-      { file: 'member.ts', find: 'untold.size - HELPERS', replace: 'untold.size - 1' },
+      { file: 'member.ts', find: 'unacked.size - HELPERS', replace: 'unacked.size - 1' },
       {
         file: 'member.ts',
-        find: 'shuffled([...untold]).slice(0, HELPERS)',
-        replace: 'shuffled([...untold]).slice(0, 1)',
+        find: 'shuffled([...unacked]).slice(0, HELPERS)',
+        replace: 'shuffled([...unacked]).slice(0, 1)',
       },
     ],
   },
@@ -462,7 +462,7 @@ export default defineMutants([
     killedBy: 'C9',
     find: '      await sleep(ACK_MS);\n    }\n',
     replace:
-      "      await sleep(ACK_MS);\n    }\n    if (untold.size > mayRemain) throw new Error('too few acks');\n",
+      "      await sleep(ACK_MS);\n    }\n    if (unacked.size > mayRemain) throw new Error('too few acks');\n",
   }),
   memberList('unknown-dead-dropped', {
     bug: 'The death of a member that is not known is ignored, so old news about it is believed later (memberlist#345).',

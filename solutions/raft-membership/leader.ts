@@ -1,7 +1,7 @@
 /**
  * One term of leadership: replication, commitment, changes of the members (§4), and the transfer of
- * leadership (§3.10). The leader is in none of its own lists by right. It counts as any other server
- * does, if the configuration names it, which is all that removing the leader takes (§4.2.2).
+ * leadership (§3.10). Like any other server, the leader counts towards a quorum only if the
+ * configuration names it, so removing it needs no special case (§4.2.2).
  */
 import type { NodeId } from 'faultlab/node';
 import {

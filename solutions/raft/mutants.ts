@@ -193,8 +193,8 @@ export default defineMutants([
     edits: [
       [
         'raft.ts',
-        'if (term > this.#ballot.term) this.#setBallot(',
-        'if (term > this.#ballot.term || this.#isCandidate) this.#setBallot(',
+        'if (term > this.#hardState.term) this.#setHardState(',
+        'if (term > this.#hardState.term || this.#isCandidate) this.#setHardState(',
       ],
     ],
   }),
@@ -960,7 +960,7 @@ export default defineMutants([
       [
         'raft.ts',
         'lastLogTerm: lastTerm }',
-        'lastLogTerm: lastIndex === 0 ? lastTerm : this.#ballot.term }',
+        'lastLogTerm: lastIndex === 0 ? lastTerm : this.#hardState.term }',
       ],
     ],
   }),
@@ -986,8 +986,8 @@ export default defineMutants([
     edits: [
       [
         'raft.ts',
-        'term: this.#ballot.term, command }]',
-        'term: this.#ballot.term, command: command || null }]',
+        'term: this.#hardState.term, command }]',
+        'term: this.#hardState.term, command: command || null }]',
       ],
     ],
   }),
@@ -1018,7 +1018,7 @@ export default defineMutants([
     edits: [
       [
         'raft.ts',
-        '    this.#stepDown(this.#ballot.term);\n    this.#stopTimer();',
+        '    this.#stepDown(this.#hardState.term);\n    this.#stopTimer();',
         '    this.#stopTimer();',
       ],
     ],
@@ -1097,7 +1097,7 @@ export default defineMutants([
   plantInIndependent('pre-vote-outlives-its-term', {
     bug: 'A pre-vote that is won after a higher term was seen begins a campaign in the old one.',
     killedBy: 'E9',
-    edits: [['raft.ts', ' && term === this.#ballot.term) void', ') void']],
+    edits: [['raft.ts', ' && term === this.#hardState.term)', ')']],
   }),
   plantInIndependent('reply-counts-for-latest-round', {
     bug: 'A reply confirms the round of reads in which it arrives, not that in which it was asked for.',

@@ -63,7 +63,7 @@ const ELECTION_MS_MIN = 150;
 const ELECTION_MS_MAX = 300;
 /** A leader that has not heard a majority for this long resigns. Leaves room for slow disks. */
 const QUORUM_MS = 500;
-/** A message is taken for lost and sent again after this; its reply is welcome until CALL_MS. */
+/** A message is presumed lost and resent after this; its reply is accepted until CALL_MS. */
 const RESEND_MS = 120;
 const CALL_MS = 1000;
 const ENTRIES_PER_MESSAGE_MAX = 200;
@@ -156,7 +156,7 @@ class Journal {
     if (this.#busy) return;
     this.#busy = true;
     try {
-      await null; // What is changed in one go is written in one go.
+      await null; // Batches the changes of one synchronous step.
       while (this.#durable < this.#added) {
         const position = this.#added;
         const changes = this.#changes;
@@ -179,7 +179,7 @@ class Journal {
       this.#busy = false;
     } catch (error) {
       // After a failed fsync the cache may be clean and the data gone: another fsync would succeed
-      // and prove nothing. Still busy, the journal writes nothing more, and those who wait go on waiting.
+      // and prove nothing. `#busy` stays set, so nothing more is written and `sync` never resolves.
       this.#added = Number.POSITIVE_INFINITY;
       this.#onFailure(error);
     }
@@ -636,7 +636,7 @@ export default class Raft implements RaftNode {
       use(reply);
       this.#answerReads();
       this.#replicate(follower);
-    }, arrived); // Unknown outcome. Everything sent may be sent again: the next heartbeat sees to it.
+    }, arrived); // Unknown outcome. Requests are idempotent, so the next heartbeat resends it.
   }
 
   #recordMatch(follower: Follower, index: LogIndex): void {
@@ -762,7 +762,8 @@ export default class Raft implements RaftNode {
     if (args.term >= this.#term) {
       this.#follow(args.term);
       const { lastIncludedIndex: index, lastIncludedTerm: term, data } = args;
-      // Late or twice, it would set the log back, and add nothing to what is committed here.
+      // A late or duplicate snapshot would roll the log back, and add nothing to what is committed
+      // here.
       if (index > this.#commitIndex) {
         this.#log.compact({ index, term, data });
         this.#commitIndex = index;
@@ -780,8 +781,9 @@ export default class Raft implements RaftNode {
 
   /**
    * A leader's commitIndex covers all that is committed, if two things hold: it is still leader,
-   * which a round of heartbeats begun after the question shows; and it has committed in its own
-   * term, before which it does not know how far its predecessors got. Hence not below the no-op.
+   * which a round of heartbeats begun after the read shows; and it has committed in its own term,
+   * before which it does not know how far its predecessors got. So the read index is at least that
+   * of the no-op.
    */
   readIndex(): Promise<LogIndex | null> {
     if (this.#role !== 'leader') return Promise.resolve(null);

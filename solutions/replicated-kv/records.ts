@@ -3,10 +3,10 @@
  * first three as 8 hexadecimal digits. A crash can only cut the last record short, so:
  *
  * - fewer bytes than a header, or a good header with fewer bytes after it than it says: a torn tail;
- * - a header or payload that is complete but does not match its checksum: rot.
+ * - a header or payload that is complete but does not match its checksum: bit rot.
  *
- * The length needs a checksum of its own. Without one, a rotten length that has grown looks exactly
- * like a torn tail, and the reader would cut away everything from there on.
+ * The length needs a checksum of its own. Without one, a corrupt length that has grown looks
+ * exactly like a torn tail, and the reader would cut away everything from there on.
  */
 import { crc32 } from './crc32.ts';
 

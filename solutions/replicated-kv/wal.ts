@@ -13,9 +13,9 @@ import { decode, encode } from './records.ts';
 export interface WalOptions<Item> {
   readonly disk: Disk;
   readonly file: string;
-  /** What must be in a new log that replaces this one: all that is safe so far. */
+  /** The records that a rewritten log starts with: all state that is durable so far. */
   checkpoint(): readonly Item[];
-  /** These records are safe, in the order in which they were appended. */
+  /** Called with records that have become durable, in the order in which they were appended. */
   durable(records: readonly Item[]): void;
 }
 

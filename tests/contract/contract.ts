@@ -131,11 +131,11 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
       for (const { edit } of await entry.variants()) await bundle(lab, subject.solution, edit);
     });
 
-    const { fails, afterAllFailures, areApproved } = messageTests(subject.solution);
+    const { testFailure, afterAllFailures, testMessageSnapshot } = messageTests(subject.solution);
     const kills: Kill[] = [];
     const skeleton = lazy(() => bundle(lab, join(labFolder(slug), 'skeleton')));
     for (const scenario of scenarios) {
-      fails(
+      testFailure(
         `the skeleton fails ${scenario.id}, with a finding`,
         quick.includes(scenario),
         async () => {
@@ -154,7 +154,7 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
           void (await bundle(lab, subject.solution, edit)));
         continue;
       }
-      fails(`${killedBy} kills ${name}`, quickMutants.includes(mutant), async () => {
+      testFailure(`${killedBy} kills ${name}`, quickMutants.includes(mutant), async () => {
         const scenario = scenarios.find(({ id }) => id === killedBy);
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
         const session = await open(lab, subject.solution, edit);
@@ -164,7 +164,7 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
       });
     }
 
-    areApproved();
+    testMessageSnapshot();
     if (lab.clauses !== undefined)
       afterAllFailures('each clause catches a mutant, and each broken rule is in a clause', () =>
         expect([...clauseProblemsOf(lab, kills), ...envelopeProblemsOf(lab)]).toEqual([]),

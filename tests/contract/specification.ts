@@ -77,7 +77,7 @@ export async function specificationContract(
   }
 
   describe(slug, () => {
-    const { fails, afterAllFailures, areApproved } = messageTests(solution);
+    const { testFailure, afterAllFailures, testMessageSnapshot } = messageTests(solution);
     const kills: Kill[] = [];
 
     test('the solution passes every scenario', async () => {
@@ -86,7 +86,7 @@ export async function specificationContract(
       expectAllPass(opened);
     });
 
-    fails('the skeleton fails every scenario', true, async () => {
+    testFailure('the skeleton fails every scenario', true, async () => {
       const messages: string[] = [];
       const skeleton = await open(join(labFolder(slug), 'skeleton'));
       expect(problemsOf(skeleton)).toEqual([]);
@@ -131,7 +131,7 @@ export async function specificationContract(
 
     for (const mutant of mutants) {
       const { killedBy, name, edit } = mutant;
-      fails(`${killedBy} kills ${name}`, quick.includes(mutant), async () => {
+      testFailure(`${killedBy} kills ${name}`, quick.includes(mutant), async () => {
         const scenario = scenarios.find(({ id }) => id === killedBy);
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
         const result = judgeScenario(await open(solution, edit), scenario);
@@ -146,7 +146,7 @@ export async function specificationContract(
         expectAllPass(await open(solution, edit)),
       );
 
-    areApproved();
+    testMessageSnapshot();
     if (lab.clauses !== undefined)
       afterAllFailures('each clause catches a mutant, and each broken rule is in a clause', () =>
         expect(clauseProblemsOf(lab, kills)).toEqual([]),

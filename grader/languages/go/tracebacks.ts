@@ -4,7 +4,7 @@
 const OWN_FRAME = /^\t(?:lab|\.)\/(?!faultlab\/|contract\.go)(\S+\.go:\d+)/gm;
 const FRAMES_SHOWN = 3;
 
-function placeIn(traceback: string): string {
+function locationIn(traceback: string): string {
   const frames = new Set([...traceback.matchAll(OWN_FRAME)].map(([, frame]) => frame));
   const [first, ...callers] = [...frames].slice(0, FRAMES_SHOWN);
   if (first === undefined) return '';
@@ -17,7 +17,7 @@ const goroutinesIn = (dump: string) => dump.split(/^(?=goroutine \d+ )/m);
 export function describeExit(code: number, output: string): string {
   const reason = /^(panic|fatal error): .*/m.exec(output);
   if (reason === null) return `it exited with code ${code}`;
-  return reason[0] + placeIn(goroutinesIn(output.slice(reason.index))[1] ?? '');
+  return reason[0] + locationIn(goroutinesIn(output.slice(reason.index))[1] ?? '');
 }
 
 /** What a goroutine may wait for while it holds a mutex, most likely first. */
@@ -31,11 +31,11 @@ const WAITS = [
 export function describeBlocked(method: string, dump: string): string {
   const goroutines = goroutinesIn(dump);
   const blocked = goroutines.find((stack) => stack.includes('faultlab.(*Node).immediately')) ?? '';
-  const what = `${method} must return at once, but is blocked${placeIn(blocked)}`;
+  const what = `${method} must return at once, but is blocked${locationIn(blocked)}`;
   if (!blocked.includes('Mutex)')) return what;
   const suspects = WAITS.flatMap(([wait, frame]) => {
     const stack = goroutines.find((other) => other.includes(frame));
-    return stack === undefined ? [] : `for ${wait}${placeIn(stack)}`;
+    return stack === undefined ? [] : `for ${wait}${locationIn(stack)}`;
   });
   const others = suspects.length > 0 ? `. Goroutines wait ${suspects.join('; ')}` : '';
   return `${what}. The mutex was locked twice, never unlocked, or is held during a wait${others}`;

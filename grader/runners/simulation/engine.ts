@@ -9,7 +9,7 @@ export interface Engine {
   createRealms(bundle: LoadedBundle, options: RealmsOptions): Realms;
   /** Absent if the realms cut off an endless event themselves. Runs then have no time limit. */
   readonly interrupter?: Interrupter;
-  /** Finds the place of a stack in a program that has no source map. */
+  /** Finds the source location of a stack in a program that has no source map. */
   readonly locate?: (stack: string) => string | undefined;
 }
 

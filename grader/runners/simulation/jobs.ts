@@ -11,8 +11,8 @@ import { shrink, traceEndlessLoop } from './shrink.ts';
 
 interface Job {
   readonly job: number;
-  /** Applies the long limits of time; see `time-limits.ts`. */
-  readonly isPatient?: boolean;
+  /** Applies the extended time limits; see `time-limits.ts`. */
+  readonly usesExtendedLimits?: boolean;
 }
 
 export interface RunJob extends Job {
@@ -59,17 +59,23 @@ export type WorkerAnswer =
 
 /** A worker's session with its submission. It is reopened when a job needs the other time limits. */
 export class WorkerSession {
-  readonly #open: (options: { readonly isPatient: boolean }) => Promise<SimulationSession>;
-  #current: { readonly session: SimulationSession; readonly isPatient: boolean } | undefined;
+  readonly #open: (options: { readonly usesExtendedLimits: boolean }) => Promise<SimulationSession>;
+  #current:
+    | { readonly session: SimulationSession; readonly usesExtendedLimits: boolean }
+    | undefined;
 
-  constructor(open: (options: { readonly isPatient: boolean }) => Promise<SimulationSession>) {
+  constructor(
+    open: (options: { readonly usesExtendedLimits: boolean }) => Promise<SimulationSession>,
+  ) {
     this.#open = open;
   }
 
-  async get({ isPatient = false }: Pick<Job, 'isPatient'> = {}): Promise<SimulationSession> {
-    if (this.#current?.isPatient !== isPatient) {
+  async get({
+    usesExtendedLimits = false,
+  }: Pick<Job, 'usesExtendedLimits'> = {}): Promise<SimulationSession> {
+    if (this.#current?.usesExtendedLimits !== usesExtendedLimits) {
       this.close();
-      this.#current = { session: await this.#open({ isPatient }), isPatient };
+      this.#current = { session: await this.#open({ usesExtendedLimits }), usesExtendedLimits };
     }
     return this.#current.session;
   }
@@ -111,7 +117,8 @@ export async function performJob(
   }
   for (const seed of job.seeds) {
     answer({ type: 'begin', job: job.job, seed });
-    // A process can reach real time and chance, so only a second run shows that it does not.
+    // A process can use the real clock and real randomness, so only a second run shows that it does
+    // not.
     const checksDeterminism =
       foreignType === 'process' || (job.checkTwice && seed === job.seeds[0]);
     const { result, endlessLoop } = checksDeterminism

@@ -1,4 +1,4 @@
-/** Makes a last part without points of a student's own scenarios. It does no I/O. */
+/** Appends a student's own scenarios to a lab, as an unscored part. It does no I/O. */
 import { findScenario, type SimulatedLab } from '../../lab/lab.ts';
 import {
   OWN_SCENARIOS_FILE,

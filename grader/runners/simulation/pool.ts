@@ -1,7 +1,7 @@
 /**
  * A pool of workers. Each loads the whole submission, and a job goes to any idle worker.
  * If a worker dies or hits a limit, only the seed that it was running is affected, and
- * `second-opinion.ts` decides whether a new worker tries it again.
+ * `retry-policy.ts` decides whether a new worker tries it again.
  */
 import type { QuestionSheet } from '../../questions/sheet.ts';
 import {
@@ -12,8 +12,8 @@ import {
 } from '../../results/report.ts';
 import type { Runner } from '../runner.ts';
 import type { ExplainJob, RunJob, ShrinkJob, WorkerAnswer, WorkerJob } from './jobs.ts';
+import { RetryPolicy, type SeedOutcome } from './retry-policy.ts';
 import { ENDLESS_LOOP } from './runaways.ts';
-import { SecondOpinions, type SeedOutcome } from './second-opinion.ts';
 
 /** Where the workers of a pool run: in processes (`worker-process.ts`), or in a browser. */
 export interface WorkerHost {
@@ -26,7 +26,7 @@ export interface WorkerHost {
 
 export interface WorkerListeners {
   readonly onAnswer: (answer: WorkerAnswer) => void;
-  readonly onDeath: (death: Death) => void;
+  readonly onCrash: (crash: WorkerCrash) => void;
 }
 
 export interface WorkerHandle {
@@ -37,7 +37,7 @@ export interface WorkerHandle {
 }
 
 /** Why a worker has ended: at a limit, or for a reason that says nothing about the submission. */
-export type Death =
+export type WorkerCrash =
   | { readonly limit: Omit<Finding, 'atMs'> }
   | { readonly limit?: undefined; readonly cause: string };
 
@@ -56,7 +56,7 @@ interface Task {
   /** The seeds of a job that runs them are those that have no result yet. */
   job: WorkerJob;
   readonly results: SeedResult[];
-  /** What became of the current seed in other workers. */
+  /** The outcomes of the current seed in other workers. */
   earlier: readonly SeedOutcome[];
   readonly onSeed: (result: SeedResult) => void;
   readonly resolve: (outcome: TaskResult) => void;
@@ -73,7 +73,7 @@ export class WorkerPool implements Runner {
   readonly #host: WorkerHost;
   readonly #workers = new Set<Worker>();
   readonly #waiting: Task[] = [];
-  readonly #opinions = new SecondOpinions();
+  readonly #retryPolicy = new RetryPolicy();
   /** The runs that have failed with an endless loop, as `A1 7`. */
   readonly #endlessRuns = new Set<string>();
   readonly #timer: NodeJS.Timeout;
@@ -161,14 +161,14 @@ export class WorkerPool implements Runner {
 
   #sendTask({ handle, task }: Worker): void {
     if (task === undefined) return;
-    const isPatient = task.earlier.length > 0 || this.#opinions.needsPatience;
-    handle.send({ ...task.job, isPatient });
+    const usesExtendedLimits = task.earlier.length > 0 || this.#retryPolicy.needsExtendedLimits;
+    handle.send({ ...task.job, usesExtendedLimits });
   }
 
   #start(task?: Task): void {
     const handle = this.#host.start({
       onAnswer: (answer) => this.#onAnswer(worker, answer),
-      onDeath: (death) => this.#onDeath(worker, death),
+      onCrash: (crash) => this.#onCrash(worker, crash),
     });
     const worker: Worker = { handle, task, isReady: false };
     this.#workers.add(worker);
@@ -194,7 +194,7 @@ export class WorkerPool implements Runner {
   #settleSeed(task: Task, outcome: SeedOutcome): boolean {
     const { job, earlier } = task;
     if (job.type !== 'run') return true;
-    const result = this.#opinions.judge(outcome, earlier);
+    const result = this.#retryPolicy.judge(outcome, earlier);
     task.earlier = result === undefined ? [...earlier, outcome] : [];
     if (result === undefined) return false;
     if (result.finding?.ruleId === ENDLESS_LOOP.ruleId)
@@ -212,20 +212,20 @@ export class WorkerPool implements Runner {
     this.#start(worker.task);
   }
 
-  #onDeath(worker: Worker, death: Death): void {
+  #onCrash(worker: Worker, crash: WorkerCrash): void {
     if (!this.#workers.delete(worker)) return;
     const { task } = worker;
-    if (!worker.isReady) this.#onStartFailure(task, death);
-    else if (task?.job.type === 'run') this.#continueSeeds(task, task.job.seeds, death);
+    if (!worker.isReady) this.#onStartFailure(task, crash);
+    else if (task?.job.type === 'run') this.#continueSeeds(task, task.job.seeds, crash);
     else task?.resolve({ type: 'nothing' });
     this.#dispatch();
   }
 
   /** Goes on with the seeds of a task whose worker has died. */
-  #continueSeeds(task: Task, [seed, ...rest]: readonly number[], death: Death): void {
+  #continueSeeds(task: Task, [seed, ...rest]: readonly number[], crash: WorkerCrash): void {
     if (seed !== undefined) {
-      const result = resultOfDeath(seed, death);
-      const isSettled = this.#settleSeed(task, { result, isDeath: true });
+      const result = resultOfCrash(seed, crash);
+      const isSettled = this.#settleSeed(task, { result, isCrash: true });
       if (!isSettled || (rest.length > 0 && !isCutOff(result))) {
         this.#start(task);
         return;
@@ -234,10 +234,10 @@ export class WorkerPool implements Runner {
     task.resolve({ type: 'seeds', results: task.results });
   }
 
-  #onStartFailure(task: Task | undefined, death: Death): void {
+  #onStartFailure(task: Task | undefined, crash: WorkerCrash): void {
     if (task !== undefined) this.#waiting.unshift(task);
     if (++this.#startFailures <= START_FAILURES_MAX) return;
-    const cause = death.limit ? death.limit.evidence : death.cause;
+    const cause = crash.limit ? crash.limit.evidence : crash.cause;
     const undecided = `no worker process could be started (${cause}); ${this.#host.advice}`;
     for (const { job, results, onSeed, resolve } of this.#waiting.splice(0)) {
       if (job.type !== 'run') {
@@ -263,9 +263,9 @@ export class WorkerPool implements Runner {
 
 const NO_RUN = { traceHash: '', virtualMs: 0, events: 0 };
 
-function resultOfDeath(seed: number, death: Death): SeedResult {
-  if (death.limit)
-    return { ...NO_RUN, seed, verdict: 'failed', finding: { ...death.limit, atMs: 0 } };
-  const undecided = `a worker process ended with ${death.cause}`;
+function resultOfCrash(seed: number, crash: WorkerCrash): SeedResult {
+  if (crash.limit)
+    return { ...NO_RUN, seed, verdict: 'failed', finding: { ...crash.limit, atMs: 0 } };
+  const undecided = `a worker process ended with ${crash.cause}`;
   return { ...NO_RUN, seed, verdict: 'undecided', undecided };
 }

@@ -102,7 +102,7 @@ export function runScenario(options: RunOptions): SimulationRun {
   const plan = options.plan ?? planOf(lab, scenario, seed);
   const counts = change.nodes ?? nodeCountsOf(scenario, seed);
   const names = nodeIdsFor(lab, scenario, seed, counts);
-  const { limitMs, isToBlame } = options.timeLimit;
+  const { limitMs, isSubmissionAtFault } = options.timeLimit;
   const timer = new RunTimer(limitMs, options.interrupter);
   const cluster = new SimCluster({
     seed,
@@ -145,7 +145,7 @@ export function runScenario(options: RunOptions): SimulationRun {
       const { running, simulation, nowMs: atMs } = cluster;
       interruption = timer.interruptionAt(running && `${running} event ${simulation.events}`);
       finding = cluster.pendingFinding;
-      if (finding === undefined && isToBlame(interruption)) {
+      if (finding === undefined && isSubmissionAtFault(interruption)) {
         endlessLoop = endlessLoopOf(cluster);
         finding = { ...ENDLESS_LOOP, evidence: describeEndlessLoop(endlessLoop), atMs };
       } else if (finding === undefined)

@@ -31,7 +31,7 @@ import {
 import { RunTimer } from './timeout.ts';
 import { variationsOf } from './variations.ts';
 
-export interface SimulationSessionOptions extends Pick<TimeLimitOptions, 'isPatient'> {
+export interface SimulationSessionOptions extends Pick<TimeLimitOptions, 'usesExtendedLimits'> {
   readonly lab: SimulatedLab;
   readonly loaded: LoadedBundle;
   readonly bootCode: string;
@@ -209,7 +209,7 @@ export class SimulationSession implements RunSource {
     };
     const limits = timeLimitsOf({
       timeoutMs: this.#timeoutMs,
-      isPatient: this.#options.isPatient,
+      usesExtendedLimits: this.#options.usesExtendedLimits,
       isKnownToLoop: options.isKnownToLoop,
     });
     let run = attempt(limits.first);
@@ -237,14 +237,14 @@ async function locateEndlessLoop(
   locate: Program['locate'],
   { sampleStacks }: Interrupter,
 ): Promise<SimulationRun> {
-  const { place, beforeEventMs = 0 } = run.interruption ?? {};
+  const { eventKey, beforeEventMs = 0 } = run.interruption ?? {};
   for (const searchMs of LOOP_SEARCH_MS) {
     // Stacks are sampled in the first half of a rerun, which must reach the loop by then.
-    const limitMs = searchMs + (place === undefined ? 0 : 2 * beforeEventMs);
+    const limitMs = searchMs + (eventKey === undefined ? 0 : 2 * beforeEventMs);
     let hasReachedLoop = false;
     const stacks = await sampleStacks(() => {
-      const { interruption } = attempt({ limitMs, isToBlame: () => false });
-      hasReachedLoop = place === undefined || interruption?.place === place;
+      const { interruption } = attempt({ limitMs, isSubmissionAtFault: () => false });
+      hasReachedLoop = eventKey === undefined || interruption?.eventKey === eventKey;
     }, limitMs);
     const location = hasReachedLoop ? locate(stacks) : undefined;
     if (location !== undefined) return withLoopLocation(run, location);

@@ -17,15 +17,15 @@ function judge(
   for (let limit = limits.first, attempt = 0; ; attempt++) {
     const interruption = interrupt(limit.limitMs, attempt);
     totalMs += limit.limitMs;
-    if (limit.isToBlame(interruption)) return { verdict: 'failed', totalMs };
+    if (limit.isSubmissionAtFault(interruption)) return { verdict: 'failed', totalMs };
     const next = limits.after(interruption);
     if (next === undefined) return { verdict: 'undecided', totalMs };
     limit = next;
   }
 }
 
-function stuck(place: string | undefined, limitMs: number, cpuMs: number): Interruption {
-  return { place, beforeEventMs: 0, eventMs: limitMs, eventCpuMs: cpuMs, runCpuMs: cpuMs };
+function stuck(eventKey: string | undefined, limitMs: number, cpuMs: number): Interruption {
+  return { eventKey, beforeEventMs: 0, eventMs: limitMs, eventCpuMs: cpuMs, runCpuMs: cpuMs };
 }
 
 test('stalls at different events are never blamed, even if they are charged as CPU time', () => {
@@ -50,7 +50,7 @@ test.each([
 
 test('a second opinion gives an event the long limit', () => {
   const loop = (limitMs: number) => stuck('event 7', limitMs, limitMs);
-  expect(judge(loop, { isPatient: true })).toEqual({ verdict: 'failed', totalMs: 10_000 });
+  expect(judge(loop, { usesExtendedLimits: true })).toEqual({ verdict: 'failed', totalMs: 10_000 });
 });
 
 test('a run that moves is blamed only once it has had its CPU time', () => {
@@ -82,7 +82,7 @@ test('a starved run is ended between two events, and is undecided', { retry: 3 }
     seed: 1,
     realms: [],
     locate: () => undefined,
-    timeLimit: { limitMs, isToBlame: () => false },
+    timeLimit: { limitMs, isSubmissionAtFault: () => false },
     interrupter: NODE_ENGINE.interrupter,
   });
   expect(result).toMatchObject({

@@ -9,7 +9,7 @@
 /** How far an attempt got before it was cut off. */
 export interface Interruption {
   /** Identifies the event in which a node was running; undefined if none was. */
-  readonly place: string | undefined;
+  readonly eventKey: string | undefined;
   /** The real time until that event began, and from then on. */
   readonly beforeEventMs: number;
   readonly eventMs: number;
@@ -21,14 +21,14 @@ export interface TimeLimit {
   /** The real time that the attempt may take. */
   readonly limitMs: number;
   /** Whether the run fails if it is cut off like this. Otherwise it is undecided. */
-  readonly isToBlame: (interruption: Interruption) => boolean;
+  readonly isSubmissionAtFault: (interruption: Interruption) => boolean;
 }
 
 export interface TimeLimitOptions {
   /** The time that a run may take on an idle machine. */
   readonly timeoutMs: number;
-  /** Begins with the long limit, as a second opinion on a run that was blamed before. */
-  readonly isPatient?: boolean | undefined;
+  /** Begins with the long limit, to retry a run that has hit a limit before. */
+  readonly usesExtendedLimits?: boolean | undefined;
   /** The endless loop is proven, and is run only for its trace. */
   readonly isKnownToLoop?: boolean | undefined;
 }
@@ -43,7 +43,7 @@ const LAST_ATTEMPT_FACTOR = 4;
 /** A run that has used this share of the limit as CPU time had a fair chance to end. */
 const FAIR_CPU_SHARE = 0.8;
 /** An event is stuck after this share of the limit as CPU time. Usual ones take microseconds. */
-const STUCK_SHARE = { usual: 0.1, patient: 0.5 };
+const STUCK_SHARE = { usual: 0.1, extended: 0.5 };
 /** The margin on the estimate of how long it takes to get stuck again. */
 const ESTIMATE_FACTOR = 1.25;
 
@@ -56,31 +56,33 @@ export interface TimeLimits {
 
 export function timeLimitsOf({
   timeoutMs,
-  isPatient,
+  usesExtendedLimits,
   isKnownToLoop,
 }: TimeLimitOptions): TimeLimits {
   // A lab may allow longer runs, but no longer events.
   const usualTimeoutMs = Math.min(timeoutMs, RUN_TIMEOUT_MS);
-  const stuckMs = usualTimeoutMs * (isPatient ? STUCK_SHARE.patient : STUCK_SHARE.usual);
+  const stuckMs = usualTimeoutMs * (usesExtendedLimits ? STUCK_SHARE.extended : STUCK_SHARE.usual);
   const suspects = new Set<string>();
-  const isSuspect = (place: string) => isPatient || isKnownToLoop || suspects.has(place);
-  const isToBlame = ({ place, eventCpuMs, runCpuMs }: Interruption) =>
+  const isSuspect = (eventKey: string) =>
+    usesExtendedLimits || isKnownToLoop || suspects.has(eventKey);
+  const isSubmissionAtFault = ({ eventKey, eventCpuMs, runCpuMs }: Interruption) =>
     runCpuMs >= timeoutMs * FAIR_CPU_SHARE ||
-    (place !== undefined && isSuspect(place) && eventCpuMs >= stuckMs);
+    (eventKey !== undefined && isSuspect(eventKey) && eventCpuMs >= stuckMs);
   const isUnlimited = timeoutMs === Number.POSITIVE_INFINITY;
-  const firstMs = isPatient && !isUnlimited ? usualTimeoutMs : timeoutMs * FIRST_ATTEMPT_SHARE;
+  const firstMs =
+    usesExtendedLimits && !isUnlimited ? usualTimeoutMs : timeoutMs * FIRST_ATTEMPT_SHARE;
   const laterMs = [timeoutMs, timeoutMs * LAST_ATTEMPT_FACTOR].filter((ms) => ms > firstMs);
   let wasConfirming = false;
   return {
-    first: { limitMs: firstMs, isToBlame },
-    after({ place, beforeEventMs, eventMs, eventCpuMs }) {
-      const isNewSuspect = place !== undefined && !isSuspect(place);
-      if (isNewSuspect) suspects.add(place);
+    first: { limitMs: firstMs, isSubmissionAtFault },
+    after({ eventKey, beforeEventMs, eventMs, eventCpuMs }) {
+      const isNewSuspect = eventKey !== undefined && !isSuspect(eventKey);
+      if (isNewSuspect) suspects.add(eventKey);
       // A new suspect gets one attempt that is just long enough to get stuck there again.
       const estimateMs = ESTIMATE_FACTOR * (beforeEventMs + (stuckMs * eventMs) / eventCpuMs);
       wasConfirming = isNewSuspect && !wasConfirming && estimateMs < timeoutMs;
       const limitMs = wasConfirming ? estimateMs : laterMs.shift();
-      return limitMs === undefined ? undefined : { limitMs, isToBlame };
+      return limitMs === undefined ? undefined : { limitMs, isSubmissionAtFault };
     },
   };
 }

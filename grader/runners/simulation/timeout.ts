@@ -6,7 +6,9 @@
 import type { Interrupter } from './engine.ts';
 import type { Interruption } from './time-limits.ts';
 
-/** V8 waits this many times the limit, so that a run that still moves can end by itself. */
+/**
+ * V8 waits this many times the limit, so that a run that still makes progress can end by itself.
+ */
 const GRACE_FACTOR = 1.125;
 
 /**
@@ -19,11 +21,11 @@ interface Sample extends ReturnType<Interrupter['cpuTime']> {
   readonly atMs: number;
 }
 
-class TimeIsUp extends Error {}
+class RunTimeoutError extends Error {}
 
 /** Whether an error means that {@link RunTimer.run} has cut off its script. */
 export const isTimeout = (error: unknown) =>
-  error instanceof TimeIsUp || Object(error).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
+  error instanceof RunTimeoutError || Object(error).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
 
 /** Times one attempt at a run, from its construction on. */
 export class RunTimer {
@@ -47,7 +49,7 @@ export class RunTimer {
   /** Call this between events. It throws once the time is up. */
   readonly onHeartbeat = (): void => {
     const nowMs = performance.now();
-    if (nowMs - this.#start.atMs > this.#limitMs) throw new TimeIsUp();
+    if (nowMs - this.#start.atMs > this.#limitMs) throw new RunTimeoutError();
     if (nowMs - this.#lastBetweenEvents.atMs >= this.#limitMs * CPU_SAMPLE_SHARE)
       this.#lastBetweenEvents = this.#sample();
   };
@@ -58,13 +60,13 @@ export class RunTimer {
     else this.#interrupter.runWithTimeout(script, RunTimer.hardLimitOf(this.#limitMs));
   }
 
-  interruptionAt(place: string | undefined): Interruption {
+  interruptionAt(eventKey: string | undefined): Interruption {
     const now = this.#sample();
     const [start, last] = [this.#start, this.#lastBetweenEvents];
     const eventMs = now.atMs - last.atMs;
     // The CPU time of a process includes its other threads, so it can exceed the real time.
     return {
-      place,
+      eventKey,
       beforeEventMs: last.atMs - start.atMs,
       eventMs,
       // Only user time counts here, so that a loop that fills the memory reaches that limit first.

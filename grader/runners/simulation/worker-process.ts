@@ -1,6 +1,6 @@
 /**
- * The pool's side of one worker: it starts the process, kills it at a limit of memory or time, and
- * tells why it has ended.
+ * The pool's side of one worker: it starts the process, kills it at a memory or time limit, and
+ * reports why it exited.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -11,7 +11,7 @@ import { WORKER_FILE } from '../../os/paths.ts';
 import { memoryGaugeOf } from '../../os/process-memory.ts';
 import { SIMULATION_FLAGS } from '../../realm/flags.ts';
 import type { WorkerJob } from './jobs.ts';
-import type { Death, WorkerHandle, WorkerHost, WorkerListeners } from './pool.ts';
+import type { WorkerCrash, WorkerHandle, WorkerHost, WorkerListeners } from './pool.ts';
 import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
 import type { MeasuredAnswer, OpenJob } from './worker.ts';
 
@@ -24,7 +24,10 @@ const DISALLOW_EVAL = '--disallow-code-generation-from-strings';
 const OPEN_CPU_MS = 20_000;
 /** The real-time limit per seed, for hangs that no other check detects. */
 const SEED_TIMEOUT_MS = 600_000;
-/** V8's last words at a limit of memory. A failed assertion in Node aborts with the same signal. */
+/**
+ * What V8 prints when it runs out of memory. A failed assertion in Node aborts with the same
+ * signal.
+ */
 const OUT_OF_MEMORY_TEXT = /out of memory|invalid size error|Fatal process OOM/i;
 const STDERR_CHARS_MAX = 16_384;
 
@@ -54,12 +57,12 @@ class WorkerProcess implements WorkerHandle {
   readonly #child: ChildProcess;
   readonly #isolation: Isolation;
   readonly #residentBytes: () => number;
-  #seed = new CpuBudget(SEED_TIMEOUT_MS);
-  #run: CpuBudget | undefined = new CpuBudget(OPEN_CPU_MS);
-  #killReason: Death | undefined;
+  #seedBudget = new CpuBudget(SEED_TIMEOUT_MS);
+  #runBudget: CpuBudget | undefined = new CpuBudget(OPEN_CPU_MS);
+  #killReason: WorkerCrash | undefined;
   #stderr = '';
 
-  constructor(open: OpenJob, isolation: Isolation, { onAnswer, onDeath }: WorkerListeners) {
+  constructor(open: OpenJob, isolation: Isolation, { onAnswer, onCrash }: WorkerListeners) {
     this.#isolation = isolation;
     this.#child = forkWorker(open, isolation);
     this.#residentBytes = memoryGaugeOf(this.#child.pid);
@@ -75,21 +78,22 @@ class WorkerProcess implements WorkerHandle {
         this.kill();
         return;
       }
-      if (answer.type === 'begin') this.#seed = new CpuBudget(SEED_TIMEOUT_MS);
-      if (answer.type === 'attempt') this.#run = new CpuBudget(answer.allowedMs + STUCK_CPU_MS);
+      if (answer.type === 'begin') this.#seedBudget = new CpuBudget(SEED_TIMEOUT_MS);
+      if (answer.type === 'attempt')
+        this.#runBudget = new CpuBudget(answer.allowedMs + STUCK_CPU_MS);
       onAnswer(answer);
     });
-    this.#child.on('close', (code, signal) => onDeath(this.#deathBy(signal ?? `code ${code}`)));
+    this.#child.on('close', (code, signal) => onCrash(this.#crashOf(signal ?? `code ${code}`)));
     this.#child.on('error', ({ message }) => {
       this.kill();
-      onDeath(this.#deathBy(message));
+      onCrash(this.#crashOf(message));
     });
     this.#child.send({ ...open, remote: isolation === 'official' } satisfies OpenJob);
   }
 
   send(job: WorkerJob): void {
-    this.#seed = new CpuBudget(SEED_TIMEOUT_MS);
-    this.#run = undefined;
+    this.#seedBudget = new CpuBudget(SEED_TIMEOUT_MS);
+    this.#runBudget = undefined;
     this.#child.send(job);
   }
 
@@ -112,27 +116,27 @@ class WorkerProcess implements WorkerHandle {
     this.#child.kill('SIGKILL');
   }
 
-  #exceededLimit(): Death | undefined {
+  #exceededLimit(): WorkerCrash | undefined {
     if (this.#residentBytes() > RSS_BYTES_MAX) return TOO_LARGE;
     const cpuMs = cpuMsOf(this.#child.pid);
-    if (this.#run?.isUsedUp(cpuMs) || this.#seed.isUsedUp(cpuMs)) return HUNG;
-    if (!this.#seed.isLongOverdue()) return undefined;
+    if (this.#runBudget?.isUsedUp(cpuMs) || this.#seedBudget.isUsedUp(cpuMs)) return HUNG;
+    if (!this.#seedBudget.isLongOverdue()) return undefined;
     return { cause: 'a kill, as one seed made no progress for a long time' };
   }
 
-  #deathBy(cause: string): Death {
+  #crashOf(cause: string): WorkerCrash {
     if (this.#killReason !== undefined) return this.#killReason;
     return OUT_OF_MEMORY_TEXT.test(this.#stderr) ? outOfMemory(HEAP_MB_MAX) : { cause };
   }
 }
 
-const outOfMemory = (megabytes: number): Death => ({
+const outOfMemory = (megabytes: number): WorkerCrash => ({
   limit: { ...OUT_OF_MEMORY, evidence: `the run needed more than ${megabytes} MB and was ended` },
 });
 
 const TOO_LARGE = outOfMemory(RSS_BYTES_MAX / 1024 / 1024);
 
-const HUNG: Death = {
+const HUNG: WorkerCrash = {
   limit: {
     ...ENDLESS_LOOP,
     evidence: 'a run did not return, not even when it was cut off, and its process was ended',

@@ -113,7 +113,7 @@ export class BroadcastWorkload {
   }
 
   /** Each node broadcasts once more, and all deliver that. */
-  expectAllAreHeard(): void {
+  expectAllCanBroadcast(): void {
     for (const node of this.#cluster.nodes) this.broadcast(node, `${node} is well`);
     this.#cluster.sometimes('something was broadcast', this.#log.sent.length > 0);
     this.expectAllDelivered(RECOVERY_MS);

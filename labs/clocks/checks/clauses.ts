@@ -68,7 +68,7 @@ export const mutexClauses: Clauses = [
     text: `On a calm network a free mutex is held within ${FREE_MUTEX_MS / 1000} s, and four nodes that want it for 10 ms each are served within ${FREE_MUTEX_MS / 1000} s. Up to four nodes are served within ${RECOVERY_MS / 1000} s while one link takes 300 ms, or once a silent node is back; after a long time with many faults, within ${MUTEX_AFTER_FAULTS_MS / 1000} s.`,
     afterRecovery(cluster) {
       const mutex = mutexWorkload(cluster);
-      mutex.expectTurnsGoOn(MUTEX_AFTER_FAULTS_MS);
+      mutex.expectProgress(MUTEX_AFTER_FAULTS_MS);
       mutex.contend(cluster.nodes.slice(0, 4), { withinMs: RECOVERY_MS });
     },
   },
@@ -104,7 +104,7 @@ export const broadcastClauses: Clauses = [
     afterRecovery(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       broadcasts.expectAllDelivered(BROADCAST_AFTER_FAULTS_MS);
-      broadcasts.expectAllAreHeard();
+      broadcasts.expectAllCanBroadcast();
     },
   },
   {

@@ -98,7 +98,7 @@ export class MutexWorkload {
   }
 
   /** Runs until the mutex is free and unwanted. Each turn must follow the last within `stallMs`. */
-  expectTurnsGoOn(stallMs: number): void {
+  expectProgress(stallMs: number): void {
     while (!this.#isIdle) {
       const turns = this.totalTurns;
       if (!this.#cluster.runUntil(() => this.#isIdle || this.totalTurns > turns, stallMs))
@@ -106,7 +106,7 @@ export class MutexWorkload {
     }
   }
 
-  /** Checks the cost of all turns so far, which must have had a calm network, and returns it. */
+  /** Checks the cost of all turns so far, which must have had a healthy network, and returns it. */
   expectFewMessages(): number {
     const cluster = this.#cluster;
     const messages = cluster.count('requests', 'link');

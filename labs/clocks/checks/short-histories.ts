@@ -33,7 +33,7 @@ interface HistoryArgs<History> {
 }
 
 /** Sends a message that arrives exactly `ms` later. */
-function sendTaking(cluster: ClocksCluster, from: NodeId, to: NodeId, ms: number): void {
+function sendWithLatency(cluster: ClocksCluster, from: NodeId, to: NodeId, ms: number): void {
   cluster.filter(() => ms);
   cluster.invoke(from, 'send', to);
   cluster.filter(undefined);
@@ -63,7 +63,7 @@ function runHistory(cluster: ClocksCluster, { nodes, history }: HistoryArgs<Shor
     );
     if (step.do === 'operate' && arrivals.length === 0) tick(cluster, node);
     for (const [arrivalIndex, { replica }] of arrivals)
-      sendTaking(cluster, node, nodes[replica] ?? '', arrivalIndex - index - 0.5);
+      sendWithLatency(cluster, node, nodes[replica] ?? '', arrivalIndex - index - 0.5);
     cluster.run(1);
   }
 }
@@ -71,7 +71,7 @@ function runHistory(cluster: ClocksCluster, { nodes, history }: HistoryArgs<Shor
 /** Where a count gets another digit, or leaves 8 or 16 bits. */
 const ROUND_COUNTS = [10, 100, 256, 1000, 10_000, 65_536, 100_000];
 
-/** One node counts very far. Then news passes through all nodes, and becomes an hour old. */
+/** One node reaches a high count. Then a message chain crosses all nodes, and an hour passes. */
 function runLongHistory(cluster: ClocksCluster): void {
   const [counter = '', listener = '', ...others] = cluster.nodes;
   tickAll(cluster);
@@ -99,7 +99,7 @@ function runLongHistory(cluster: ClocksCluster): void {
 
 let histories: readonly ShortHistory<null>[] | undefined;
 
-/** One seed in `HISTORY_SEEDS + 1` has the long life, and the others share the histories. */
+/** One seed in `HISTORY_SEEDS + 1` runs the long history, and the others share the histories. */
 export const allClockHistories = (kind: 'l' | 'v') => ({
   nodes: { [kind]: NODE_COUNT },
   seeds: { test: HISTORY_SEEDS + 1, grade: 2 * (HISTORY_SEEDS + 1) },
@@ -160,17 +160,17 @@ function runArrival(cluster: ClocksCluster, { nodes, history }: HistoryArgs<Arri
   const [sender = '', receiver = ''] = nodes;
   const { last, sent } = history;
   const jump = (node: NodeId, ms: number) => ms !== 0 && cluster.jumpClock(node, ms);
-  const haveEvents = (node: NodeId, count: number) =>
+  const generateEvents = (node: NodeId, count: number) =>
     count > 10 ? cluster.invoke(node, 'burst', count) : tick(cluster, node, count);
   // The message takes 1 ms.
   if (last !== undefined) {
     jump(receiver, last.aheadMs + 1);
-    haveEvents(receiver, last.count + 1);
+    generateEvents(receiver, last.count + 1);
     jump(receiver, -last.aheadMs - 1);
   }
   jump(sender, sent.aheadMs + 1);
-  haveEvents(sender, sent.count);
-  sendTaking(cluster, sender, receiver, 1);
+  generateEvents(sender, sent.count);
+  sendWithLatency(cluster, sender, receiver, 1);
   cluster.run(1.5);
   // The next events show what the clock has kept: with a wall clock that is behind, and that moves on.
   for (const ms of [-10, 10, 1, 1]) {

@@ -15,7 +15,7 @@ interface PendingCall {
   readonly call: StoreCall;
   readonly sinceMs: number;
   /** Its clock was set while it waited, or while a call waited that is still ahead of it. */
-  isExcused: boolean;
+  isExempt: boolean;
 }
 
 /** `earliestMs` moves in steps of 1 ms, and falls behind by the drift and the drift that is assumed. */
@@ -38,8 +38,8 @@ export class StoreCalls {
   begin(call: StoreCall, now: Interval | undefined): () => void {
     const cluster = this.#cluster;
     const ahead = this.#waitingOn(call.node);
-    const isExcused = call.method !== 'read' && ahead.some((other) => other.isExcused);
-    const pending = { call, sinceMs: cluster.nowMs, isExcused };
+    const isExempt = call.method !== 'read' && ahead.some((other) => other.isExempt);
+    const pending = { call, sinceMs: cluster.nowMs, isExempt: isExempt };
     this.#pending.add(pending);
     if (now !== undefined) {
       const commitCount = ahead.filter((other) => other.call.method === 'commit').length;
@@ -49,7 +49,7 @@ export class StoreCalls {
       cluster.after(ms + 0.001, () => {
         if (
           this.#pending.has(pending) &&
-          !pending.isExcused &&
+          !pending.isExempt &&
           cluster.faultCount('pause') === pauses
         )
           this.#failSlow(pending, reason);
@@ -59,8 +59,8 @@ export class StoreCalls {
   }
 
   /** Notes that the clock of a node has been set. A call that sleeps cannot know that. */
-  excuseCallsOn(node: NodeId): void {
-    for (const pending of this.#waitingOn(node)) pending.isExcused = true;
+  exemptCallsOn(node: NodeId): void {
+    for (const pending of this.#waitingOn(node)) pending.isExempt = true;
   }
 
   failOldest(reason: string): void {

@@ -67,7 +67,7 @@ export class StoreWorkload {
     if (jumpMs !== 0) this.#cluster.jumpClock(node, jumpMs);
     this.#clocks.set(node, { ...this.#clockOf(node), offsetMs, sinceMs: this.#cluster.nowMs });
     this.#cluster.invoke(node, 'synchronised', uncertaintyMs);
-    this.#calls.excuseCallsOn(node);
+    this.#calls.exemptCallsOn(node);
   }
 
   /** Sets the clocks as far apart as allowed: one ahead, one behind, one exact. */

@@ -11,7 +11,7 @@ import { restoreLink, slowLink } from '../checks/workload.ts';
 import { mutexSwarm } from './h-swarm.ts';
 
 /** The others ask one by one. The holder has heard them all when it releases, and asks again at once. */
-function askAgainAtOnce(cluster: ClocksCluster): void {
+function reacquireImmediately(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   for (let round = 0; round < 8; round++) {
     const [holder = '', ...others] = cluster.draw.shuffle(cluster.nodes);
@@ -56,7 +56,7 @@ function cutForLong(cluster: ClocksCluster): void {
   const { m1, m2 } = cluster.ids;
   cluster.cut([m1], [m2]);
   cluster.cut([m2], [m1]);
-  // Each would hold it until the end of the cut, so that two who give up waiting meet.
+  // Each would hold it until the end of the cut, so that two nodes that time out hold it at once.
   const endMs = cluster.nowMs + VERY_LONG_MS;
   for (const node of [m1, m2])
     mutex.acquire(node, () =>
@@ -72,12 +72,12 @@ function takeManyTurns(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   const turns = Math.ceil(1200 / cluster.nodes.length ** 2);
   for (const node of cluster.nodes) mutex.takeTurns(node, { turns, holdMs: 5 });
-  mutex.expectTurnsGoOn(FREE_MUTEX_MS);
+  mutex.expectProgress(FREE_MUTEX_MS);
   mutex.expectFewMessages();
 }
 
 const CASES = [
-  ...[3, 4, 2, 5].map((m) => ({ m, run: askAgainAtOnce })),
+  ...[3, 4, 2, 5].map((m) => ({ m, run: reacquireImmediately })),
   ...[2, 3].map((m) => ({ m, run: raceOnSlowLink })),
   { m: 3, run: holdForLong },
   { m: 3, run: cutForLong },

@@ -96,7 +96,7 @@ export const vectorLimits: readonly Scenario<ClocksContract>[] = [
       const broadcasts = broadcastWorkload(cluster);
       caseOf(cluster, CASES).run(cluster);
       broadcasts.expectAllDelivered(RECOVERY_MS);
-      broadcasts.expectAllAreHeard();
+      broadcasts.expectAllCanBroadcast();
     },
   },
   {

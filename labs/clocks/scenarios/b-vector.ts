@@ -111,7 +111,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
       }
       cluster.network({ dropChance: 0 });
       broadcasts.expectAllDelivered(RECOVERY_MS);
-      broadcasts.expectAllAreHeard();
+      broadcasts.expectAllCanBroadcast();
     },
   },
   {
@@ -189,7 +189,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
       cluster.network({ dropChance: 0, tailChance: 0 });
       for (const node of cluster.nodes) cluster.resume(node);
       broadcastWorkload(cluster).expectAllDelivered(BROADCAST_AFTER_FAULTS_MS);
-      broadcastWorkload(cluster).expectAllAreHeard();
+      broadcastWorkload(cluster).expectAllCanBroadcast();
     },
   },
   {

@@ -139,16 +139,18 @@ export class GossipChecker {
     const cluster = this.#cluster;
     const fromMs = cluster.nowMs;
     const all = [...new Set(group.flatMap((node) => [...(this.#delivered.get(node) ?? [])]))];
-    const owed = group.flatMap((node) => all.map((operation) => ({ node, operation }))).reverse();
+    const undelivered = group
+      .flatMap((node) => all.map((operation) => ({ node, operation })))
+      .reverse();
     const isFullyDelivered = () => {
-      for (let next = owed.at(-1); next !== undefined; next = owed.at(-1)) {
+      for (let next = undelivered.at(-1); next !== undefined; next = undelivered.at(-1)) {
         if (!this.hasDelivered(next.node, next.operation)) return false;
-        owed.pop();
+        undelivered.pop();
       }
       return true;
     };
     if (cluster.runUntil(isFullyDelivered, withinMs)) return undefined;
-    const { node = '', operation = '' } = owed.at(-1) ?? {};
+    const { node = '', operation = '' } = undelivered.at(-1) ?? {};
     const { node: publisher, atMs = 0 } = this.#published.get(operation) ?? {};
     const count = all.filter((each) => this.hasDelivered(node, each)).length;
     const holders = group.filter((each) => this.hasDelivered(each, operation));

@@ -24,11 +24,11 @@ interface Turn {
 function drawTurns(draw: Draw, ids: NodeIds, { hasRestarts }: { hasRestarts: boolean }): Turn[] {
   const nodes = Object.values<NodeId>(ids);
   const restartChance = hasRestarts ? draw.pick([0, 0.03, 0.1]) : 0;
-  const tellChance = draw.pick([0.3, 0.5, 0.7]);
+  const sendChance = draw.pick([0.3, 0.5, 0.7]);
   const gapsMs = draw.pick([[0, 0, 0, 5], [0, 1, 5, 20], [10]]);
   const drawKind = (): Turn['kind'] => {
     if (draw.chance(2 * restartChance)) return draw.pick(['save', 'revive'] as const);
-    return draw.chance(tellChance) ? 'tell' : 'operate';
+    return draw.chance(sendChance) ? 'tell' : 'operate';
   };
   const length = draw.pick([15, 40, 40, 100]);
   let atMs = 1;

@@ -30,39 +30,39 @@ export type Anomaly =
   | { readonly kind: 'back'; readonly element: string; readonly addition: Addition | undefined };
 
 /** For each replica, the number of its last change that may be known: a vector clock. */
-type Horizon = ReadonlyMap<NodeId, number>;
-export type Horizons = Map<NodeId, Horizon>;
+type VectorClock = ReadonlyMap<NodeId, number>;
+export type VectorClocks = Map<NodeId, VectorClock>;
 
-const NOTHING: Horizon = new Map();
+const EMPTY_CLOCK: VectorClock = new Map();
 
-export const horizonsOf = (run: Pick<InvariantContext, 'state'>): Horizons =>
+export const clocksOf = (run: Pick<InvariantContext, 'state'>): VectorClocks =>
   run.state('horizons', () => new Map());
 
-/** Lets the horizons travel with the messages. A crash keeps them, as a replica has a disk. */
-export function trackHorizons(): Invariant {
-  const carried = new WeakMap<WireMessage, Horizon>();
+/** Piggybacks the vector clocks on messages. A crash keeps them, as a replica has a disk. */
+export function trackCausality(): Invariant {
+  const carried = new WeakMap<WireMessage, VectorClock>();
   return {
     name: 'tracks what replicas may know',
     onSend(message, context) {
-      carried.set(message, horizonsOf(context).get(message.from) ?? NOTHING);
+      carried.set(message, clocksOf(context).get(message.from) ?? EMPTY_CLOCK);
     },
     onDeliver(message, context) {
-      const horizons = horizonsOf(context);
-      for (const [node, number] of carried.get(message) ?? NOTHING) {
-        const own = horizons.get(message.to) ?? NOTHING;
-        if (number > (own.get(node) ?? 0)) horizons.set(message.to, new Map(own).set(node, number));
+      const clocks = clocksOf(context);
+      for (const [node, number] of carried.get(message) ?? EMPTY_CLOCK) {
+        const own = clocks.get(message.to) ?? EMPTY_CLOCK;
+        if (number > (own.get(node) ?? 0)) clocks.set(message.to, new Map(own).set(node, number));
       }
     },
   };
 }
 
 export class SetKnowledge {
-  readonly #horizons: Horizons;
+  readonly #clocks: VectorClocks;
   readonly #additions = new Map<string, Addition[]>();
   #changeCount = 0;
 
-  constructor(horizons: Horizons) {
-    this.#horizons = horizons;
+  constructor(clocks: VectorClocks) {
+    this.#clocks = clocks;
   }
 
   onAdd(node: NodeId, element: string, atMs: number): void {
@@ -113,12 +113,12 @@ export class SetKnowledge {
 
   #newChange(node: NodeId, atMs: number): Change {
     const number = ++this.#changeCount;
-    this.#horizons.set(node, new Map(this.#horizons.get(node)).set(node, number));
+    this.#clocks.set(node, new Map(this.#clocks.get(node)).set(node, number));
     return { number, node, atMs };
   }
 
   #mayKnow(node: NodeId, change: Change): boolean {
-    return (this.#horizons.get(node)?.get(change.node) ?? 0) >= change.number;
+    return (this.#clocks.get(node)?.get(change.node) ?? 0) >= change.number;
   }
 
   #allAdditions(): Addition[] {

@@ -9,8 +9,8 @@ import { formatSeconds } from '../../kit/format.ts';
 import { DEGRADED_MS, SYNC_MS } from '../contract.ts';
 import { formatWord } from '../feedback/format.ts';
 import { describeGroup, runningNodes } from './groups.ts';
-import { type Anomaly, horizonsOf, SetKnowledge } from './set-knowledge.ts';
-import { spell } from './steps.ts';
+import { type Anomaly, clocksOf, SetKnowledge } from './set-knowledge.ts';
+import { randomizeWord } from './steps.ts';
 import type { CrdtCluster } from './types.ts';
 
 export type ChangeKind = 'add' | 'remove';
@@ -26,7 +26,7 @@ export class SharedSetChecker {
 
   constructor(cluster: CrdtCluster) {
     this.#cluster = cluster;
-    this.#knowledge = new SetKnowledge(horizonsOf(cluster));
+    this.#knowledge = new SetKnowledge(clocksOf(cluster));
     cluster.onBoot((node) => this.#knowledge.onBoot(node));
   }
 
@@ -45,7 +45,7 @@ export class SharedSetChecker {
     }
     const after = this.elementsOf(node);
     const kept = kind === 'remove' ? elements.find((element) => after.has(element)) : undefined;
-    if (kept !== undefined) this.#failBack(node, kept, 'it has just removed it');
+    if (kept !== undefined) this.#failResurrected(node, kept, 'it has just removed it');
   }
 
   /** Each replica of the group removes one of its elements, and adds a new one. */
@@ -68,7 +68,7 @@ export class SharedSetChecker {
 
   /** An element that was never added. A replica that shows it knows exactly this addition. */
   freshElement(): string {
-    return spell(this.#cluster, `fresh${++this.#freshCount}`);
+    return randomizeWord(this.#cluster, `fresh${++this.#freshCount}`);
   }
 
   /** Reads and checks the elements of a replica. One that is down has none. */
@@ -172,11 +172,15 @@ export class SharedSetChecker {
 
   #failAnomaly(node: NodeId, { kind, element, addition }: Anomaly): never {
     if (addition === undefined)
-      return this.#failBack(node, element, 'no addition of it can have reached this replica');
+      return this.#failResurrected(
+        node,
+        element,
+        'no addition of it can have reached this replica',
+      );
     const { removal } = addition;
     const added = `${addition.node} added it at ${formatSeconds(addition.atMs)}`;
     if (kind === 'back')
-      return this.#failBack(
+      return this.#failResurrected(
         node,
         element,
         `${added}, ${removal?.node} removed it at ${formatSeconds(removal?.atMs ?? 0)}, and ${node} has known that it is gone`,
@@ -191,7 +195,7 @@ export class SharedSetChecker {
     });
   }
 
-  #failBack(node: NodeId, element: string, reason: string): never {
+  #failResurrected(node: NodeId, element: string, reason: string): never {
     return this.#cluster.fail({
       kind: 'safety',
       ruleId: 'element-back',
@@ -217,7 +221,7 @@ export const sharedSetChecker = (cluster: CrdtCluster): SharedSetChecker =>
 /** The actions of random plans. */
 export const actions = {
   change(cluster, { node, kind, element }: { node: NodeId; kind: ChangeKind; element: string }) {
-    sharedSetChecker(cluster).change(node, kind, spell(cluster, element));
+    sharedSetChecker(cluster).change(node, kind, randomizeWord(cluster, element));
   },
   fail: (cluster, { node }: { node: NodeId }) => cluster.crash(node),
   /** Ends all faults, and waits for convergence. */

@@ -17,7 +17,7 @@ import {
   type RecordedOperation,
   writesReplacedBy,
 } from './specification.ts';
-import { restartEmpty, spell } from './steps.ts';
+import { randomizeWord, restartEmpty } from './steps.ts';
 import type { CrdtCluster } from './types.ts';
 
 /** On a fault-free network, every message arrives within this time. */
@@ -203,7 +203,7 @@ export const actions = {
       node,
       type,
       method,
-      ...args.map((arg) => (typeof arg === 'string' ? spell(cluster, arg) : arg)),
+      ...args.map((arg) => (typeof arg === 'string' ? randomizeWord(cluster, arg) : arg)),
     );
   },
   alignClocks: (cluster) => stateChecker(cluster).alignClocks(),

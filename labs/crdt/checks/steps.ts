@@ -31,5 +31,5 @@ export const WITH_SEPARATORS = 'a:b c,d|e/f#g@h.i-j_k';
 export const ODD_STRINGS = ['', '0', '1', '10', 'A', 'a', WITH_SEPARATORS];
 
 /** Gives a word of a plan, such as `key1`, another spelling in each run. Odd strings stay. */
-export const spell = (cluster: Cluster, word: string): string =>
+export const randomizeWord = (cluster: Cluster, word: string): string =>
   ODD_STRINGS.includes(word) ? word : randomName(cluster, word);

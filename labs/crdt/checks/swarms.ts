@@ -4,7 +4,7 @@ import { gossipClauses, sharedSetClauses } from './clauses.ts';
 import { gossipEnvelope, sharedSetEnvelope } from './envelope.ts';
 import { gossipChecker } from './gossip.ts';
 import { sharedSetChecker } from './shared-set.ts';
-import { spell } from './steps.ts';
+import { randomizeWord } from './steps.ts';
 
 /** A round of gossip takes some hundred milliseconds, so a run is busy for several of them. */
 const scale = { startMs: [10, 1000], busyMs: [1000, 3000, 6000], operations: [2, 5, 12, 40] };
@@ -34,7 +34,7 @@ export const sharedSetSwarm = swarm({
       replicas.change(node, kind, replicas.freshElement());
     else if (kind === 'remove' && shown.length > 0 && draw.chance(0.6))
       replicas.change(node, kind, draw.pick(shown));
-    else replicas.change(node, kind, spell(cluster, element));
+    else replicas.change(node, kind, randomizeWord(cluster, element));
     return node;
   },
 });

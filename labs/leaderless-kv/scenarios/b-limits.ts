@@ -2,10 +2,10 @@
 
 import type { Scenario } from 'faultlab';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
-import { ABSENCES, keepAway } from '../checks/absences.ts';
 import { expectShortContext } from '../checks/contexts.ts';
 import { copiesOn, expectReplicated } from '../checks/copies.ts';
 import { fixedLatency, LATEST_MS, SLOWEST_TIMELY_MS } from '../checks/network.ts';
+import { OUTAGE_KINDS, runOutage } from '../checks/outages.ts';
 import { newKey, ownersOf } from '../checks/placement.ts';
 import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
@@ -77,8 +77,8 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
             workload.beginPut(node, key, level),
           ]),
         );
-      for (const how of ABSENCES) {
-        keepAway(cluster, { how, nodes: [b, c] }, () => {
+      for (const how of OUTAGE_KINDS) {
+        runOutage(cluster, { how, nodes: [b, c] }, () => {
           const endMs = cluster.nowMs + AWAY_MS - 400;
           while (cluster.nowMs < endMs) {
             workload.beginGet(a, key, 'all');
@@ -143,7 +143,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       copiesOn(cluster, key, owners);
       for (const node of owners) workload.update(node, key, 'all');
       for (const node of owners) workload.put(node, key, 'all');
-      keepAway(cluster, { how: 'cut', nodes: [c] }, () => {
+      runOutage(cluster, { how: 'cut', nodes: [c] }, () => {
         for (let i = 0; i < MANY_RESTARTS; i++) {
           for (const node of [a, b]) workload.update(node, key, 'quorum');
           crashAll(cluster, [a, b]);

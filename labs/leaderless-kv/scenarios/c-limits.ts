@@ -2,9 +2,9 @@
 
 import type { Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { keepAway } from '../checks/absences.ts';
 import { expectHandedOff, expectOnlyOnOwners } from '../checks/copies.ts';
 import { LATEST_MS, SLOWEST_TIMELY_MS, setLinkLatency } from '../checks/network.ts';
+import { runOutage } from '../checks/outages.ts';
 import { writeAsPair } from '../checks/pairs.ts';
 import { newKey, newKeysOf, preferenceListOf } from '../checks/placement.ts';
 import { LONG_RUN, SWARM } from '../checks/seeds.ts';
@@ -65,15 +65,15 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
         cluster.run(cluster.draw.int(0, 3000));
       };
       const manyKeys = cluster.seed % 2 === 1 ? newKeysOf(cluster, owners, MANY_HINTS) : [];
-      keepAway(cluster, { how: 'cut', nodes: owners }, () => putAll([key, ...manyKeys]));
+      runOutage(cluster, { how: 'cut', nodes: owners }, () => putAll([key, ...manyKeys]));
       expectAllHandedOff();
-      keepAway(cluster, { how: 'crash', nodes: owners }, () => putAll([key]));
+      runOutage(cluster, { how: 'crash', nodes: owners }, () => putAll([key]));
       expectAllHandedOff();
       for (const how of ['crash', 'pause'] as const) {
         const sinceMs = cluster.nowMs;
         cluster.partition(owners, others);
         putAll([key]);
-        keepAway(cluster, { how, nodes: [d, e], sinceMs }, () => cluster.heal());
+        runOutage(cluster, { how, nodes: [d, e], sinceMs }, () => cluster.heal());
         expectAllHandedOff();
       }
     }),

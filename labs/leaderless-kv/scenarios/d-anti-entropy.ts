@@ -6,10 +6,10 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { keepAway } from '../checks/absences.ts';
 import { expectAgreement, expectConverged, replaceDisk } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { expectQuiet, fixedLatency, MANY_KEYS } from '../checks/network.ts';
+import { runOutage } from '../checks/outages.ts';
 import { newKey, newKeys, newKeysOf, ownersOf, preferenceListOf } from '../checks/placement.ts';
 import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
@@ -188,7 +188,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
       workload.populate(keys.slice(20));
       // A store that compares more rarely while nothing differs has slowed down by now.
       cluster.run(cluster.draw.int(20_000, 40_000));
-      keepAway(cluster, { how: 'cut', nodes: cluster.nodes }, () => {
+      runOutage(cluster, { how: 'cut', nodes: cluster.nodes }, () => {
         cluster.crash(gone);
         for (const key of [...keys, ...EXTREME_KEYS, 'constructor']) {
           const writers = cluster.draw.shuffle(without(ownersOf(cluster, key), gone));

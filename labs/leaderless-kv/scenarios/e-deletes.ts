@@ -3,7 +3,6 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { ABSENCES, keepAway } from '../checks/absences.ts';
 import {
   copiesOn,
   expectConverged,
@@ -12,6 +11,7 @@ import {
   expectReplicated,
 } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
+import { OUTAGE_KINDS, runOutage } from '../checks/outages.ts';
 import { writeAsPair } from '../checks/pairs.ts';
 import { newKey, newKeys, newKeysOf } from '../checks/placement.ts';
 import { LONG_RUN, SWARM } from '../checks/seeds.ts';
@@ -79,14 +79,14 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       'from when does each owner count the age of a tombstone, and who can still send it a copy?',
     ...scriptedScenario((cluster, workload) => {
       const [a, b, c] = newKey(cluster).owners;
-      const rounds = ABSENCES.map((how) => ({ how, keys: newKeys(cluster, 2) }));
+      const rounds = OUTAGE_KINDS.map((how) => ({ how, keys: newKeys(cluster, 2) }));
       const allKeys = rounds.flatMap(({ keys }) => keys);
       workload.populate(allKeys);
       // Let the values age, so that the age of a tombstone differs from that of its value.
       cluster.run(FORGET_MS + cluster.draw.int(0, SETTLE_MS));
       for (const { how, keys } of rounds) {
         const [missed = '', lonely = ''] = keys;
-        keepAway(cluster, { how, nodes: [c] }, () => {
+        runOutage(cluster, { how, nodes: [c] }, () => {
           workload.update(a, missed, 'quorum', DELETE);
           cluster.note(`${missed} is deleted`);
           if (how !== 'cut') return;

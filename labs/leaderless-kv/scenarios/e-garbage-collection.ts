@@ -3,9 +3,9 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { keepAway } from '../checks/absences.ts';
 import { expectAgreement, expectConverged, expectHandedOff } from '../checks/copies.ts';
 import { expectQuiet, MANY_KEYS } from '../checks/network.ts';
+import { runOutage } from '../checks/outages.ts';
 import { newKey, newKeys, ownersOf, preferenceListOf } from '../checks/placement.ts';
 import { LONG_RUN } from '../checks/seeds.ts';
 import {
@@ -127,12 +127,15 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       workload.put(b, halfDeleted, 'all');
       workload.put(a, halfDeleted, 'all', { basedOn, ...DELETE });
 
-      const forgetful = () => owners.find((owner) => !stores(cluster, owner, first));
-      pollUntil(cluster, () => forgetful() !== undefined, { everyMs: 100, withinMs: FORGET_MS });
-      const writer = forgetful() ?? a;
+      const findPurgedOwner = () => owners.find((owner) => !stores(cluster, owner, first));
+      pollUntil(cluster, () => findPurgedOwner() !== undefined, {
+        everyMs: 100,
+        withinMs: FORGET_MS,
+      });
+      const writer = findPurgedOwner() ?? a;
       cluster.note(`${writer} puts ${first} again, while others may still have its tombstone`);
       workload.put(writer, first, 'all');
-      keepAway(cluster, { how: 'cut', nodes: [c] }, () =>
+      runOutage(cluster, { how: 'cut', nodes: [c] }, () =>
         workload.update(a, deletedTwice, 'quorum', DELETE),
       );
       expectConverged(cluster);

@@ -20,7 +20,7 @@ import { defaultInputs } from './submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract } from './types.ts';
 import { isWorker, workersOf } from './workers.ts';
 
-const CALM = 'While nothing fails';
+const WITHOUT_FAULTS = 'While nothing fails';
 const FROM_B = 'From part B on';
 const FROM_C = 'From part C on';
 
@@ -41,23 +41,23 @@ export const clauses: readonly SimulatedClause<MapReduceContract>[] = [
   },
   {
     id: 'slow-job',
-    when: CALM,
+    when: WITHOUT_FAULTS,
     text: 'A job is done within 1.5 × what its work takes on these workers, and 1 s.',
   },
   {
     id: 'late-begin',
-    when: CALM,
+    when: WITHOUT_FAULTS,
     text: `The first task of a job begins within ${FIRST_TASK_MS / 1000} s.`,
   },
   {
     id: 'idle-worker',
-    when: CALM,
+    when: WITHOUT_FAULTS,
     text: 'In a job with enough tasks, every worker gets at least one.',
     afterRecovery: expectAllWorkersRejoin,
   },
   {
     id: 'chatter',
-    when: CALM,
+    when: WITHOUT_FAULTS,
     text: `While there is no job, a worker costs at most ${IDLE_REQUESTS_PER_S_MAX} requests per second.`,
     afterRecovery(cluster) {
       expectAllJobsDone(cluster);

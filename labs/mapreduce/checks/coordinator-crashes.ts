@@ -9,8 +9,8 @@ import { findJob } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
 import { isWorker } from './workers.ts';
 
-/** An attempt that begins this soon after a boot may follow an order from before the crash. */
-const STALE_ORDER_MS = 100;
+/** An attempt that begins this soon after a boot may follow an assignment from before the crash. */
+const STALE_ASSIGNMENT_MS = 100;
 /** How long a crash waits for the coordinator to write. One without a disk never does. */
 const WRITE_WAIT_MS = 300;
 /** No disk operation ends this soon after a boot. */
@@ -21,7 +21,7 @@ export class CoordinatorCrashes {
   /** The attempts whose tasks must not run again, each with the crash that it must survive. */
   readonly #finished: { readonly attempt: TaskAttempt; readonly crashedMs: number }[] = [];
   /** Attempts that began earlier belong to another incarnation, so their reports may be refused. */
-  #ordersFromMs = 0;
+  #assignmentsFromMs = 0;
 
   constructor(cluster: MapReduceCluster) {
     this.#cluster = cluster;
@@ -34,12 +34,12 @@ export class CoordinatorCrashes {
     const crashedMs = cluster.nowMs;
     for (const attempt of attemptsOf(cluster)) {
       const { fromMs, toMs = crashedMs } = attempt;
-      if (fromMs >= this.#ordersFromMs && toMs < crashedMs - DURABLE_AFTER_MS)
+      if (fromMs >= this.#assignmentsFromMs && toMs < crashedMs - DURABLE_AFTER_MS)
         this.#finished.push({ attempt, crashedMs });
     }
     cluster.run(downMs);
     cluster.restart(COORDINATOR);
-    this.#ordersFromMs = cluster.nowMs + STALE_ORDER_MS;
+    this.#assignmentsFromMs = cluster.nowMs + STALE_ASSIGNMENT_MS;
   }
 
   /** Like {@link crash}, but tears the coordinator's next write. */

@@ -10,7 +10,7 @@ import { FILES } from '../contract.ts';
 import { attemptRecorder, endedTasks } from './attempts.ts';
 import { OUTPUT_RULE, originOfOutput } from './job-result.ts';
 import { differenceOf } from './output-difference.ts';
-import { pairsAreNotHandedIn, pairsComeFromWorkers } from './shuffle.ts';
+import { pairsComeFromWorkers, pairsStayOnWorkers } from './shuffle.ts';
 import { findJob, type SubmittedJob, submittedJobsOf } from './submitted-jobs.ts';
 import { stepRecorder } from './task-steps.ts';
 import type { MapReduceContract } from './types.ts';
@@ -106,7 +106,7 @@ export function invariants({ id }: Scenario<MapReduceContract>): Invariant<MapRe
     attemptRecorder(),
     stepRecorder(),
     phaseOrder(),
-    pairsAreNotHandedIn(),
+    pairsStayOnWorkers(),
     pairsComeFromWorkers(),
     ...(id.startsWith('A') ? [] : [atomicOutputs({ allowsLate })]),
   ];

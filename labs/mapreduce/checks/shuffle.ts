@@ -25,7 +25,7 @@ export function failMapOutput(context: Pick<InvariantContext, 'fail'>, evidence:
 }
 
 /** Before its first reduce task, a worker has no text to send to any node but a worker. */
-export function pairsAreNotHandedIn(): Invariant<MapReduceContract> {
+export function pairsStayOnWorkers(): Invariant<MapReduceContract> {
   const [mappers, reducers] = [new Set<NodeId>(), new Set<NodeId>()];
   let words: ReadonlySet<string> | undefined;
   return {

@@ -21,7 +21,7 @@ import {
   SLOW,
   WARM_UP_MS,
 } from './limits.ts';
-import { expectCalmMessageRate } from './message-rate.ts';
+import { expectSteadyMessageRate } from './message-rate.ts';
 import type { MembershipCluster, MembershipContract } from './types.ts';
 import { holdFaults } from './workload.ts';
 
@@ -87,7 +87,7 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
     id: 'chatty',
     when: PROGRESS,
     text: `While nothing changes, each member sends at most ${MESSAGES_MAX} messages a second, requests and replies, on average over ${formatBound(RATE_WINDOW_MS)} or longer.`,
-    afterRecovery: expectCalmMessageRate,
+    afterRecovery: expectSteadyMessageRate,
   },
   {
     id: 'no-level',

@@ -84,7 +84,7 @@ export class Departures {
     ).length;
     const isWarm = (member: NodeId) =>
       truth.uptimeMs(member) >= Math.min(WARM_UP_MS, this.#cluster.nowMs);
-    const objections: readonly unknown[] = truth.hasDeadNews(node)
+    const objections: readonly unknown[] = truth.hasDeadGossip(node)
       ? ['suspect', 'dead', 'left']
       : [];
     const isAccepted = !others.some((other) => objections.includes(this.#stateOf(other, node)));
@@ -149,7 +149,7 @@ export class Departures {
   /** Whether `observer` may report that `subject` has left: it has, or that is old news. */
   mayHaveLeft(observer: NodeId, subject: NodeId): boolean {
     if (!this.#everLeft.has(subject)) return false;
-    if (this.#truth.isDeadNewsExcused(observer, subject) || this.isLeaving(subject)) return true;
+    if (this.#truth.isDeadGossipAllowed(observer, subject) || this.isLeaving(subject)) return true;
     return this.#unrefuted.has(subject) && !this.#truth.isReachable(observer, subject);
   }
 

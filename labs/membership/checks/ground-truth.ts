@@ -47,13 +47,13 @@ class MemberFacts {
   /** When all last agreed that it runs, unless it has been silent since. */
   agreedAtMs = NEVER;
   /** It is gone, and the others have not yet been seen to agree on that. */
-  isMissed = false;
+  isDetectionPending = false;
   /** From when all must know that it is gone. */
   knownGoneAtMs = AGREE_MS;
-  /** Until when news that it is gone can be old, and not wrong. */
-  deadNewsUntilMs = LONG_AGO;
+  /** Until this time, gossip that it is gone counts as stale rather than wrong. */
+  deadGossipUntilMs = LONG_AGO;
   /** The same for news that it is alive. */
-  aliveNewsUntilMs = LONG_AGO;
+  aliveGossipUntilMs = LONG_AGO;
 }
 
 export class GroundTruth {
@@ -75,7 +75,7 @@ export class GroundTruth {
     const { nowMs } = this.#cluster;
     const member = this.#of(node);
     // A list of members on its disk is as old as the crash.
-    if (this.#cluster.diskBytes(node) > 0) this.#expectOldNewsFrom(member, member.silence);
+    if (this.#cluster.diskBytes(node) > 0) this.#allowStaleGossipFrom(member, member.silence);
     if (member.bootedAtMs === NEVER && (isNewcomer(node) || nowMs === 0)) this.#onFirstBoot(member);
     else this.#onRunning(member, WARM_UP_MS);
     member.bootedAtMs = nowMs;
@@ -95,7 +95,8 @@ export class GroundTruth {
 
   onResume(node: NodeId): void {
     const member = this.#of(node);
-    if (member.silence.isLong(this.#cluster.nowMs)) this.#expectOldNewsFrom(member, member.silence);
+    if (member.silence.isLong(this.#cluster.nowMs))
+      this.#allowStaleGossipFrom(member, member.silence);
     this.#onRunning(member, RECOVERY_MS);
   }
 
@@ -107,7 +108,7 @@ export class GroundTruth {
 
   /** The member boots after a call of `leave`, which need not have resolved. */
   onRejoin(node: NodeId): void {
-    this.#expectDeadNews(this.#of(node));
+    this.#allowDeadGossip(this.#of(node));
   }
 
   /** The network is cut into these parts, or is whole if there are none. */
@@ -118,12 +119,12 @@ export class GroundTruth {
     for (const member of this.#members.values()) {
       if (member.bootedAtMs === NEVER) continue;
       if (wasPartitioned && member.separation.isLong(nowMs)) {
-        this.#expectDeadNews(member);
-        this.#expectOldNewsFrom(member, member.separation);
+        this.#allowDeadGossip(member);
+        this.#allowStaleGossipFrom(member, member.separation);
       }
       if (this.isPartitioned) member.separation.begin(nowMs);
       else if (member.silentSinceMs === undefined) member.separation.end(nowMs, WARM_UP_MS);
-      if (member.deadNewsUntilMs > nowMs) this.#expectDeadNews(member);
+      if (member.deadGossipUntilMs > nowMs) this.#allowDeadGossip(member);
     }
     this.#postponeDeadlines();
   }
@@ -131,13 +132,13 @@ export class GroundTruth {
   /** These members agree on who is alive. */
   onAgreement(nodes: readonly NodeId[]): void {
     for (const node of nodes) this.#of(node).agreedAtMs = this.#cluster.nowMs;
-    for (const member of this.#members.values()) member.isMissed = false;
+    for (const member of this.#members.values()) member.isDetectionPending = false;
   }
 
   /** All agree, and no running member is suspected. Only absent members can still hold old news. */
   onSettled(): void {
     for (const member of this.#members.values())
-      member.deadNewsUntilMs = Math.min(member.deadNewsUntilMs, this.#cluster.nowMs);
+      member.deadGossipUntilMs = Math.min(member.deadGossipUntilMs, this.#cluster.nowMs);
   }
 
   #onFirstBoot(member: MemberFacts): void {
@@ -151,18 +152,18 @@ export class GroundTruth {
   #onRunning(member: MemberFacts, recoveryMs: number): void {
     const { nowMs } = this.#cluster;
     const outage = this.isPartitioned ? member.silence : member.separation;
-    if (outage.isLong(nowMs)) this.#expectDeadNews(member);
+    if (outage.isLong(nowMs)) this.#allowDeadGossip(member);
     member.silence.end(nowMs, recoveryMs);
     if (!this.isPartitioned) member.separation.end(nowMs, recoveryMs);
     member.silentSinceMs = undefined;
     member.runningSinceMs = nowMs;
     member.agreedAtMs = NEVER;
-    member.isMissed = false;
+    member.isDetectionPending = false;
   }
 
   #onGone(member: MemberFacts): void {
     member.knownGoneAtMs = this.#cluster.nowMs + AGREE_MS;
-    member.isMissed = true;
+    member.isDetectionPending = true;
     this.#postponeDeadlines();
   }
 
@@ -170,24 +171,30 @@ export class GroundTruth {
   #postponeDeadlines(): void {
     const { nowMs } = this.#cluster;
     const members = [...this.#members.values()];
-    const open = members.filter(({ isMissed, knownGoneAtMs }) => isMissed && knownGoneAtMs > nowMs);
+    const open = members.filter(
+      ({ isDetectionPending, knownGoneAtMs }) => isDetectionPending && knownGoneAtMs > nowMs,
+    );
     if (!this.isPartitioned && open.length <= DEATHS_AT_ONCE) return;
     for (const member of open) member.knownGoneAtMs = nowMs + AGREE_APART_MS;
   }
 
-  #expectDeadNews(member: MemberFacts): void {
-    member.deadNewsUntilMs = Math.max(member.deadNewsUntilMs, this.#cluster.nowMs + this.#limitMs);
+  #allowDeadGossip(member: MemberFacts): void {
+    member.deadGossipUntilMs = Math.max(
+      member.deadGossipUntilMs,
+      this.#cluster.nowMs + this.#limitMs,
+    );
   }
 
   /** A member is back from an outage, with all the news that was current when it began. */
-  #expectOldNewsFrom(source: MemberFacts, { sinceMs }: Outage): void {
+  #allowStaleGossipFrom(source: MemberFacts, { sinceMs }: Outage): void {
     const untilMs = this.#cluster.nowMs + this.#limitMs;
     for (const member of this.#members.values()) {
       if (member === source) continue;
-      if (member.deadNewsUntilMs > sinceMs) this.#expectDeadNews(member);
-      // The others can tell that its news is old, unless it alone has the member's last words.
+      if (member.deadGossipUntilMs > sinceMs) this.#allowDeadGossip(member);
+      // The others can tell that its news is old, unless it alone has the member's last messages.
       const wasAwayAtAgreement = member.agreedAtMs !== NEVER && member.agreedAtMs > sinceMs;
-      if (member.knownGoneAtMs > sinceMs && !wasAwayAtAgreement) member.aliveNewsUntilMs = untilMs;
+      if (member.knownGoneAtMs > sinceMs && !wasAwayAtAgreement)
+        member.aliveGossipUntilMs = untilMs;
     }
   }
 
@@ -245,25 +252,25 @@ export class GroundTruth {
   }
 
   /** Whether news that the member is gone can still be on its way. */
-  hasDeadNews(node: NodeId): boolean {
-    return this.#cluster.nowMs < this.#of(node).deadNewsUntilMs;
+  hasDeadGossip(node: NodeId): boolean {
+    return this.#cluster.nowMs < this.#of(node).deadGossipUntilMs;
   }
 
   /** Whether old news explains why `observer` regards `subject` as gone. */
-  isDeadNewsExcused(observer: NodeId, subject: NodeId): boolean {
-    const wasEverGone = this.#of(subject).deadNewsUntilMs !== LONG_AGO;
-    return this.hasDeadNews(subject) || (wasEverGone && this.#hasJustStarted(observer));
+  isDeadGossipAllowed(observer: NodeId, subject: NodeId): boolean {
+    const wasEverGone = this.#of(subject).deadGossipUntilMs !== LONG_AGO;
+    return this.hasDeadGossip(subject) || (wasEverGone && this.#hasJustStarted(observer));
   }
 
   /** Whether `observer` may report `subject` as alive: it is, or that news is not yet too old. */
   mayBeAlive(observer: NodeId, subject: NodeId): boolean {
     if (this.isRunning(subject) || this.#hasJustStarted(observer)) return true;
-    const { knownGoneAtMs, aliveNewsUntilMs } = this.#of(subject);
+    const { knownGoneAtMs, aliveGossipUntilMs } = this.#of(subject);
     const { nowMs } = this.#cluster;
     const { separation, runningSinceMs } = this.#of(observer);
-    // A member that was paused meanwhile works off the messages that have waited for it.
+    // A member that was paused meanwhile is still processing its queued messages.
     const isCatchingUp = separation.sinceMs < knownGoneAtMs && nowMs - runningSinceMs < AGREE_MS;
-    return nowMs < Math.max(knownGoneAtMs, aliveNewsUntilMs) || isCatchingUp;
+    return nowMs < Math.max(knownGoneAtMs, aliveGossipUntilMs) || isCatchingUp;
   }
 
   /** A member that has just started knows nothing against which it could check old news. */

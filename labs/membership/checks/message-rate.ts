@@ -12,7 +12,7 @@ import type { MembershipCluster } from './types.ts';
 const SAMPLE_MS = 250;
 /** The time in which the gossip about the last change dies down. */
 const GOSSIP_SETTLE_MS = 3000;
-const CALM_WINDOW_MS = 6000;
+const STEADY_WINDOW_MS = 6000;
 
 /** Runs for `forMs` without faults, and fails if any member exceeds its message budget. */
 export function expectMessageRate(cluster: MembershipCluster, forMs: number): void {
@@ -39,9 +39,9 @@ export function expectMessageRate(cluster: MembershipCluster, forMs: number): vo
 }
 
 /** Checks the rate after a series of changes, none of which may leave traffic behind. */
-export function expectCalmMessageRate(cluster: MembershipCluster): void {
+export function expectSteadyMessageRate(cluster: MembershipCluster): void {
   cluster.run(GOSSIP_SETTLE_MS);
-  expectMessageRate(cluster, CALM_WINDOW_MS);
+  expectMessageRate(cluster, STEADY_WINDOW_MS);
 }
 
 /** Charts the size of the group, and the messages and bytes that each member sends. */

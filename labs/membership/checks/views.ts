@@ -100,7 +100,7 @@ export class Views {
     const { observer, of } = report;
     const isWitness = this.#departures.isWitness(observer, of);
     const mayBeDead =
-      this.#truth.isDeadNewsExcused(observer, of) || this.#truth.isLongUnreachable(observer, of);
+      this.#truth.isDeadGossipAllowed(observer, of) || this.#truth.isLongUnreachable(observer, of);
     if (mayBeDead && !isWitness) return;
     const details = {
       kind: 'safety',

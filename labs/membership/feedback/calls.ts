@@ -45,12 +45,12 @@ export function trafficOf(cluster: MembershipCluster, node: NodeId, sinceMs: num
     const own = calls.filter((call) => call[side] === node);
     return [...new Set(own.map(({ method }) => method))].map((method) => {
       const group = own.filter((call) => call.method === method);
-      const partners = new Set(group.map(({ from, to }) => (side === 'from' ? to : from))).size;
+      const peerCount = new Set(group.map(({ from, to }) => (side === 'from' ? to : from))).size;
       const [first, last] = [group[0], group.at(-1)].map((call) =>
         formatTimestamp(call?.atMs ?? 0),
       );
       const what = side === 'from' ? `requests ${method} to` : `replies to ${method} of`;
-      return `  ${first}–${last} ${group.length} ${what} ${partners} member${partners === 1 ? '' : 's'}`;
+      return `  ${first}–${last} ${group.length} ${what} ${peerCount} member${peerCount === 1 ? '' : 's'}`;
     });
   });
   return rows.length === 0 ? [] : [`What ${node} has sent:`, ...rows];

@@ -99,11 +99,11 @@ function detectionTimes(run: RunRecord): Measurement[] {
 }
 
 /** No fault happens during this first part of the run. */
-const CALM_MS = 1000;
+const FAULT_FREE_MS = 1000;
 
 /** The number of messages that one member sends in ten seconds without faults. */
 function messageCounts(run: RunRecord): Measurement[] {
-  const sends = run.all('send').filter(({ atMs }) => atMs <= CALM_MS);
+  const sends = run.all('send').filter(({ atMs }) => atMs <= FAULT_FREE_MS);
   const [first] = sends;
   const perMember = (10 * sends.length) / run.nodes.length;
   return first ? [{ value: perMember, about: [first] }] : [];

@@ -227,7 +227,9 @@ function runLossyNetwork(cluster: MembershipCluster): void {
   checker.expectDead(third);
 }
 
-/** The watcher starts again and again, and each time hears only a few heartbeats of each heart. */
+/**
+ * The watcher starts again and again, and each time hears only a few heartbeats from each sender.
+ */
 function runFirstHeartbeats(cluster: MembershipCluster): void {
   const { w1, h1, h2, h3, h4 } = cluster.ids;
   const checker = detectorChecker(cluster);
@@ -237,9 +239,9 @@ function runFirstHeartbeats(cluster: MembershipCluster): void {
     [h3, 1000],
     [h4, INTERVAL_MS.max],
   ]);
-  /** All hearts beat at the multiples of this time. */
+  /** All senders send a heartbeat at multiples of this time. */
   const commonBeatMs = 6000;
-  for (const [heart, everyMs] of intervalsMs) checker.setHeartbeatInterval(heart, everyMs);
+  for (const [sender, everyMs] of intervalsMs) checker.setHeartbeatInterval(sender, everyMs);
   for (const [round, heartbeats] of [1, 2, 3, 5, 8, 12].entries()) {
     cluster.crash(w1);
     cluster.run(2 * commonBeatMs - (cluster.nowMs % commonBeatMs) - 1);

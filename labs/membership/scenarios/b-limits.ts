@@ -2,7 +2,7 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { groupOf } from '../checks/group.ts';
-import { expectCalmMessageRate } from '../checks/message-rate.ts';
+import { expectSteadyMessageRate } from '../checks/message-rate.ts';
 import { SCRIPTED, SWARM } from '../checks/seeds.ts';
 import { fixedGroupSwarm } from '../checks/swarms.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
@@ -44,11 +44,11 @@ export const limits: readonly Scenario<MembershipContract>[] = [
       group.expectAgreement();
       // The smaller the group, the longer a cut fits into the events of a run.
       cluster.run(640_000 / cluster.nodes.length);
-      expectCalmMessageRate(cluster);
+      expectSteadyMessageRate(cluster);
       group.heal();
       group.expectStableAgreement();
       group.expectCrashDetected(cluster.ids.n1);
-      expectCalmMessageRate(cluster);
+      expectSteadyMessageRate(cluster);
     },
   },
   {
@@ -88,7 +88,7 @@ function runSmallGroup(cluster: MembershipCluster): void {
   group.expectStableAgreement();
   group.expectJoined(n1);
   group.expectCrashDetected(n1);
-  expectCalmMessageRate(cluster);
+  expectSteadyMessageRate(cluster);
 }
 
 /** Seven members run. Three of them are cut off from a fourth, which leaves three that can help. */

@@ -6,7 +6,7 @@
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { actions, groupOf } from '../checks/group.ts';
 import { LOSS_CHANCE, RATE_WINDOW_MS, RECOVERY_MS } from '../checks/limits.ts';
-import { expectCalmMessageRate, expectMessageRate } from '../checks/message-rate.ts';
+import { expectMessageRate, expectSteadyMessageRate } from '../checks/message-rate.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { MESSAGES_MAX, PATIENCE_MS } from '../contract.ts';
@@ -183,7 +183,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       reportMetrics(cluster);
       // Half of the group crashes: much news at once, and many dead members afterwards.
       group.expectCrashDetected(...cluster.nodes.slice(16));
-      expectCalmMessageRate(cluster);
+      expectSteadyMessageRate(cluster);
     },
   },
   {

@@ -8,7 +8,7 @@ import { connectedAmong, replicaGroups } from './connectivity.ts';
 import { expectDecided } from './decisions.ts';
 import { DISK_BYTES_MAX, expectForgotten, expectLogSurvives, expectNoWrites } from './disks.ts';
 import { BACKLOG_MAX } from './envelope.ts';
-import { awaitCalm, elect, expectOneLeader, expectTakeover } from './leaders.ts';
+import { awaitStableBallot, elect, expectOneLeader, expectTakeover } from './leaders.ts';
 import { ledgerOf } from './ledger.ts';
 import { expectReadsAnswered } from './reads.ts';
 import { expectAllAnswered } from './tester.ts';
@@ -162,7 +162,7 @@ export const stability: PaxosClause = {
   text: 'From 1 s after the first applied command, or once all faults have had their effect, exactly one replica leads, and `prepare` is sent only for reads.',
   rules: ['phase-one-again', 'not-one-leader'],
   afterRecovery(cluster) {
-    if (awaitCalm(cluster)) expectOneLeader(cluster, WATCH_MS);
+    if (awaitStableBallot(cluster)) expectOneLeader(cluster, WATCH_MS);
   },
 };
 
@@ -181,13 +181,13 @@ export const smallAcceptors: PaxosClause = {
   afterRecovery: expectForgotten,
 };
 
-export const rest: PaxosClause = {
+export const noIdleWrites: PaxosClause = {
   id: 'rest',
   when: WITHOUT_FAULTS,
   text: 'From 5 s after the last command, no node writes to its disk, reads or not. That also holds while a replica is down.',
   rules: ['read-writes'],
   afterRecovery(cluster) {
-    if (!awaitCalm(cluster)) return;
+    if (!awaitStableBallot(cluster)) return;
     expectNoWrites(cluster, {
       during: 'a pause in commands and reads',
       work: () => cluster.run(WATCH_MS),
@@ -208,5 +208,5 @@ export const CLAUSES: readonly PaxosClause[] = [
   stability,
   pipelining,
   smallAcceptors,
-  rest,
+  noIdleWrites,
 ];

@@ -154,7 +154,7 @@ function countEach(items: readonly string[]): Map<string, number> {
  * Gives each leader its time to reach a goal. A deposed leader owes nothing, so `begin` starts
  * again with the next. Returns the leader that reached it, or undefined.
  */
-function pursue(
+function retryAcrossLeaders(
   cluster: PaxosCluster,
   among: NodeId[],
   begin: (leader: NodeId) => () => boolean,
@@ -178,7 +178,7 @@ export function commit(cluster: PaxosCluster, among = runningReplicas(cluster)):
   let command = '';
   const laggards = () => replicasWithout(cluster, command, among);
   return (
-    pursue(cluster, among, (leader) => {
+    retryAcrossLeaders(cluster, among, (leader) => {
       command = propose(cluster, leader);
       return () => laggards().length === 0;
     }) ??
@@ -204,7 +204,7 @@ export function expectCaughtUp(cluster: PaxosCluster, among = runningReplicas(cl
   const ledger = ledgerOf(cluster);
   const lastSlot = Math.max(-1, ...ledger.chosen.keys());
   const laggards = () => among.filter((node) => ledger.logOf(node).length <= lastSlot);
-  if (pursue(cluster, among, () => () => laggards().length === 0) !== undefined) return;
+  if (retryAcrossLeaders(cluster, among, () => () => laggards().length === 0) !== undefined) return;
   const { stage, ...advice } = explainDelay(cluster, among);
   cluster.fail({
     kind: 'liveness',

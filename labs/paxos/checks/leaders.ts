@@ -1,4 +1,4 @@
-/** Finds out which replica leads, and checks that one does, rightly and for good. */
+/** Finds out which replica leads, and checks that there is a properly elected, stable leader. */
 
 import { type NodeId, sortNodes } from 'faultlab';
 import { lastCalls, lastCallsOf } from '../../kit/calls.ts';
@@ -109,7 +109,7 @@ export function expectTakeover(
  * Waits for the aftermath of faults to end. They can leave a higher ballot at a few acceptors, which
  * may depose the leader at any time. Returns false if such a ballot remains.
  */
-export function awaitCalm(cluster: PaxosCluster): boolean {
+export function awaitStableBallot(cluster: PaxosCluster): boolean {
   const ledger = ledgerOf(cluster);
   const before = ledger.highestBallot;
   if (cluster.runUntil(() => ledger.highestBallot !== before, PROGRESS_TIMEOUT_MS))

@@ -199,5 +199,5 @@ export const forgettingSwarm = replicaSwarm(
 
 export const readSwarm = replicaSwarm(
   ['propose', 'burst', 'read', 'read', 'read', 'outbid'],
-  [clause.answers, clause.commands, clause.rest],
+  [clause.answers, clause.commands, clause.noIdleWrites],
 );

@@ -3,7 +3,7 @@ import type { Connectivity, SimulatedClause } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { LAG_MAX } from '../contract.ts';
 import { isQuorum, isSame } from './configurations.ts';
-import { LATEST_MESSAGE_MS } from './envelope.ts';
+import { MESSAGE_DELAY_MAX_MS } from './envelope.ts';
 import { PROGRESS_MS, REMOVAL_MS, SNAPSHOT_MS, TRANSFER_MS } from './limits.ts';
 import { observedOf } from './observed.ts';
 import { operatorOf } from './operator.ts';
@@ -12,7 +12,7 @@ import type { RaftCluster, RaftContract } from './types.ts';
 
 const CHANGES = 'When a leader appends a configuration';
 const CONNECTED = 'While a quorum is connected';
-const CALM =
+const WHILE_STABLE =
   'While all servers are connected, members or not, and no change or transfer is under way';
 const PROGRESS = `${PROGRESS_MS / 1000} s`;
 
@@ -96,19 +96,19 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
   },
   {
     id: 'removal',
-    when: CALM,
+    when: WHILE_STABLE,
     text: `Within ${REMOVAL_MS / 1000} s, a leader that is no voter has stepped down, and servers that are no members get no more entries or heartbeats.`,
     rules: ['removed-leader-stays', 'outsider-served'],
   },
   {
     id: 'disturbed',
-    when: CALM,
+    when: WHILE_STABLE,
     text: 'The leader stays, whatever removed servers do, and whichever messages of earlier terms arrive.',
     afterRecovery: (cluster) => void expectStableLeader(cluster, 1500),
   },
   {
     id: 'transfer-fails',
-    when: CALM,
+    when: WHILE_STABLE,
     text: `A leader accepts a transfer to another voter. That one is the next leader, within ${TRANSFER_MS / 1000} s, although commands keep coming or it has up to 100 entries to catch up on.`,
   },
 ];
@@ -121,7 +121,7 @@ function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): v
   const operator = operatorOf(cluster);
   const { entries, states } = observedOf(cluster);
   operator.isSettling = true;
-  cluster.run(LATEST_MESSAGE_MS);
+  cluster.run(MESSAGE_DELAY_MAX_MS);
   const isUndecided = [...states.values()].some(({ lastLogIndex, lastLogTerm, configuration }) => {
     const latest = entries.latestAt(lastLogIndex, lastLogTerm);
     const isApplied = latest && latest.index <= entries.committed.index;
@@ -144,7 +144,7 @@ function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): v
 function expectRecovery(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   operator.isSettling = true;
-  cluster.run(LATEST_MESSAGE_MS);
+  cluster.run(MESSAGE_DELAY_MAX_MS);
   operator.awaitStable();
   operator.commit();
 }

@@ -17,7 +17,7 @@ export type MembershipInput = {
   readonly count: number;
 };
 
-export const LATEST_MESSAGE_MS = 1500;
+export const MESSAGE_DELAY_MAX_MS = 1500;
 
 export const SINGLE_CHANGES: readonly Request[][] = [
   ['propose'],
@@ -46,8 +46,8 @@ export const envelope = {
     partition: {},
     oneWayCut: {},
     loss: {},
-    duplication: { maxMs: LATEST_MESSAGE_MS },
-    delay: { maxMs: LATEST_MESSAGE_MS },
+    duplication: { maxMs: MESSAGE_DELAY_MAX_MS },
+    delay: { maxMs: MESSAGE_DELAY_MAX_MS },
     slowDisk: { maxMs: 100 },
   },
   longestFaultMs: 2000,

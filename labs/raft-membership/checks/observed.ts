@@ -9,11 +9,11 @@ class Observed {
   readonly states = new Map<NodeId, RaftState>();
   /** How far the state machine of each running server has got. */
   readonly appliedIndex = new Map<NodeId, LogIndex>();
-  /** The snapshot that each server has restored last in its present life. */
+  /** The snapshot that each server last restored in its current incarnation. */
   readonly restoredIndex = new Map<NodeId, LogIndex>();
   readonly leaders = new Map<Term, NodeId>();
   /** When a leader has last sent entries, a heartbeat or a snapshot to each server. */
-  readonly servedMs = new Map<NodeId, number>();
+  readonly lastSentToMs = new Map<NodeId, number>();
   /** The highest index that the replies of a quorum prove to be committed. */
   provenCommitIndex: LogIndex = 0;
 

@@ -1,7 +1,7 @@
 /**
  * The grader's side of a run: a client that proposes commands, an operator who asks for changes until
  * they are made, and the state machines, which take snapshots. `among` names the servers that are
- * connected, and so owe progress.
+ * connected, and so must make progress.
  */
 import { type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
@@ -20,7 +20,7 @@ import { observedOf, snapshotDataAt } from './observed.ts';
 import type { RaftCluster } from './types.ts';
 
 const RETRY_MS = 25;
-/** A command that is not committed by then is taken for lost, and another is proposed. */
+/** A command that is not committed by then is presumed lost, and another is proposed. */
 const COMMAND_MS = 300;
 
 export const operatorOf = (cluster: RaftCluster) =>
@@ -70,7 +70,7 @@ class Operator {
   }
 
   /** Calls `changeMembers`, and checks that the answer says what has happened. */
-  ask(node: NodeId, members: Members): boolean {
+  requestChange(node: NodeId, members: Members): boolean {
     const before = this.#stateIfRunning(node);
     if (before === undefined) return false;
     const answer = this.#cluster.invoke(node, 'changeMembers', members);
@@ -87,7 +87,7 @@ class Operator {
   }
 
   /** Calls `transferLeadership`, which only a leader may accept, and only for another voter. */
-  askForTransfer(node: NodeId, to: NodeId): boolean {
+  requestTransfer(node: NodeId, to: NodeId): boolean {
     const before = this.#stateIfRunning(node);
     if (before === undefined) return false;
     const answer = this.#cluster.invoke(node, 'transferLeadership', to);
@@ -181,7 +181,7 @@ class Operator {
     return this.awaitLeader(among);
   }
 
-  /** Commits so many commands that a server that misses them lags by far. */
+  /** Commits at least `count` entries, so that a server that misses them falls far behind. */
   commitMany(count: number, among = this.#cluster.nodes): NodeId {
     const end = this.#observed.entries.appliedIndex + count;
     while (this.#observed.entries.appliedIndex < end) {
@@ -193,13 +193,15 @@ class Operator {
   }
 
   /** Asks until a leader accepts the change, and returns that leader before any more time passes. */
-  begin(membersFor: (leader: NodeId) => Members, among = this.#cluster.nodes): NodeId {
+  beginChange(membersFor: (leader: NodeId) => Members, among = this.#cluster.nodes): NodeId {
     let [asked, members]: [NodeId, Members] = ['', this.committed];
     const isAccepted = this.#retry(among, (leader) => {
       [asked, members] = [leader, membersFor(leader)];
       // An earlier request that seemed lost may have come back with a new leader.
       const configuration = this.#cluster.inspect(leader)?.configuration;
-      return (configuration && hasMembers(configuration, members)) || this.ask(asked, members);
+      return (
+        (configuration && hasMembers(configuration, members)) || this.requestChange(asked, members)
+      );
     });
     this.#cluster.expect(isAccepted, {
       ruleId: 'change-refused',
@@ -238,14 +240,14 @@ class Operator {
   /** Changes the members, with new voters as learners first, and commits a command. Returns the leader. */
   change(members: Members, among = this.#cluster.nodes): NodeId {
     this.awaitStable(among);
-    const strangers = without(members.voters, ...membersOf(this.committed));
-    if (strangers.length > 0) {
+    const nonMembers = without(members.voters, ...membersOf(this.committed));
+    if (nonMembers.length > 0) {
       const { voters, learners } = this.committed;
-      this.change({ voters, learners: [...learners, ...strangers] }, among);
+      this.change({ voters, learners: [...learners, ...nonMembers] }, among);
     }
     // A change is lost with its leader, which a server that has been cut off may depose.
     for (let tries = 0; tries < 5 && !hasMembers(this.committed, members); tries++) {
-      this.begin(() => members, among);
+      this.beginChange(() => members, among);
       this.awaitStable(among);
     }
     this.#cluster.expect(hasMembers(this.committed, members), {

@@ -8,7 +8,7 @@ import { without } from '../../kit/nodes.ts';
 import type { Members } from '../contract.ts';
 import { isJoint, isSameSet } from './configurations.ts';
 import { operatorOf } from './operator.ts';
-import { addSparesAsLearners, cutOff, loseConfigurations, only } from './steps.ts';
+import { addSparesAsLearners, cutOff, loseConfigurations, votersOnly } from './steps.ts';
 import type { RaftCluster } from './types.ts';
 
 const ROLES = [
@@ -82,7 +82,7 @@ export function catchUpInRole(
   const operator = operatorOf(cluster);
   const { role, outcome } = roleCase;
   addSparesAsLearners(cluster);
-  const leader = operator.begin((self) => changeFor(cluster, self, roleCase).members);
+  const leader = operator.beginChange((self) => changeFor(cluster, self, roleCase).members);
   const { members, subject, dispensable } = changeFor(cluster, leader, roleCase);
   const others = cutOff(
     cluster,
@@ -112,6 +112,6 @@ export function catchUpInRole(
   }
   if (operator.committed.voters.includes(subject)) return;
   // No earlier role may keep a server from leading once it is a voter.
-  operator.change(only([subject, ...operator.committed.voters.slice(1)]));
+  operator.change(votersOnly([subject, ...operator.committed.voters.slice(1)]));
   dependOnCampaign(cluster, subject);
 }

@@ -40,7 +40,7 @@ export function expectStableLeader(cluster: RaftCluster, watchMs = WATCH_MS): No
   const startMs = cluster.nowMs;
   expectLeaderStays(cluster, leader, watchMs);
   const served = without(cluster.nodes, ...membersOf(committed)).filter(
-    (node) => (observedOf(cluster).servedMs.get(node) ?? 0) > startMs,
+    (node) => (observedOf(cluster).lastSentToMs.get(node) ?? 0) > startMs,
   );
   cluster.expect(served.length === 0, {
     kind: 'contract',
@@ -56,7 +56,7 @@ export function expectStableLeader(cluster: RaftCluster, watchMs = WATCH_MS): No
 export function expectTransfer(cluster: RaftCluster, leader: NodeId, to: NodeId): void {
   const { leaders } = observedOf(cluster);
   const term = cluster.inspect(leader)?.term ?? 0;
-  const isAccepted = operatorOf(cluster).askForTransfer(leader, to);
+  const isAccepted = operatorOf(cluster).requestTransfer(leader, to);
   const successor = () => [...leaders].find(([each]) => each > term)?.[1];
   if (isAccepted) cluster.runUntil(() => successor() !== undefined, TRANSFER_MS);
   const outcome = successor()

@@ -12,7 +12,7 @@ export const SWARM = { test: 40, grade: 200 };
 /** Longer than a few election timeouts, so that whatever can go wrong in a partition does. */
 export const PARTITION_MS = 2500;
 
-export const only = (voters: readonly NodeId[]): Members => ({ voters, learners: [] });
+export const votersOnly = (voters: readonly NodeId[]): Members => ({ voters, learners: [] });
 
 /** Makes all spare servers learners. Returns the leader. */
 export function addSparesAsLearners(cluster: RaftCluster): NodeId {
@@ -31,7 +31,7 @@ export function cutOff(cluster: RaftCluster, side: readonly NodeId[]): NodeId[] 
   return others;
 }
 
-/** Until the next filter, all messages that carry such a configuration are lost. */
+/** Until the next filter, all messages that carry a matching configuration are lost. */
 export function loseConfigurations(
   cluster: RaftCluster,
   matches: (configuration: Configuration, to: NodeId) => boolean,
@@ -45,7 +45,7 @@ export function loseConfigurations(
   });
 }
 
-/** Runs until each of `nodes` acts on such a configuration, if that happens within a second. */
+/** Runs until each of `nodes` acts on a matching configuration, if that happens within a second. */
 export function awaitConfiguration(
   cluster: RaftCluster,
   nodes: readonly NodeId[],

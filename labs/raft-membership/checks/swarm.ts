@@ -47,7 +47,7 @@ function perform(cluster: RaftCluster, request: Request, draw: Draw): NodeId {
   const state = cluster.inspect(node);
   if (state === undefined) return node;
   if (request === 'propose') operator.propose(node);
-  else if (request === 'transfer') operator.askForTransfer(node, draw.pick(cluster.nodes));
+  else if (request === 'transfer') operator.requestTransfer(node, draw.pick(cluster.nodes));
   else if (request === 'snapshot') {
     const applied = observedOf(cluster).appliedIndex.get(node) ?? 0;
     for (const each of draw.chance(0.5) ? cluster.nodes : [node])
@@ -55,7 +55,7 @@ function perform(cluster: RaftCluster, request: Request, draw: Draw): NodeId {
   } else {
     const members = drawMembers(request, state.configuration, cluster.nodes, draw);
     if (members.voters.length > 0 && !hasMembers(state.configuration, members))
-      operator.ask(node, members);
+      operator.requestChange(node, members);
   }
   return node;
 }

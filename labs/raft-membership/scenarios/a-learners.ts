@@ -8,9 +8,9 @@ import {
   addSparesAsLearners,
   anyFollower,
   cutOff,
-  only,
   PARTITION_MS,
   SCRIPTED,
+  votersOnly,
 } from '../checks/steps.ts';
 import type { RaftContract } from '../checks/types.ts';
 
@@ -90,16 +90,16 @@ export const learners: readonly Scenario<RaftContract>[] = [
         learners: spares.slice(0, count),
       });
       for (const node of without(cluster.nodes, operator.commit()))
-        operator.ask(node, withLearners(1));
-      const leader = operator.begin(() => withLearners(1));
+        operator.requestChange(node, withLearners(1));
+      const leader = operator.beginChange(() => withLearners(1));
       cluster.isolate(leader);
       for (let i = 0; i < 3; i++) {
-        operator.ask(leader, withLearners(2));
+        operator.requestChange(leader, withLearners(2));
         cluster.run(20);
       }
       cluster.heal();
       operator.change(withLearners(2));
-      operator.change(only(founders));
+      operator.change(votersOnly(founders));
       expectStableLeader(cluster);
       // The same servers come back, with logs that have fallen behind.
       operator.change(withLearners(2));

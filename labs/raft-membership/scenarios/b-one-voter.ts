@@ -77,14 +77,14 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     lookAt: 'what does a leader know of the log of a learner, and what does a new leader?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const [learner = '', stranger = ''] = operator.spares;
+      const [learner = '', nonMember = ''] = operator.spares;
       const first = operator.change({ voters: operator.founders, learners: [learner] });
-      operator.ask(first, promoting(cluster, stranger));
+      operator.requestChange(first, promoting(cluster, nonMember));
       const others = cutOff(cluster, [learner]);
       const leader = operator.commitMany(LAG_MAX + 1, others);
-      operator.ask(leader, promoting(cluster, learner));
+      operator.requestChange(leader, promoting(cluster, learner));
       cluster.crash(leader);
-      operator.ask(operator.commit(others), promoting(cluster, learner));
+      operator.requestChange(operator.commit(others), promoting(cluster, learner));
       cluster.restart(leader);
       cluster.heal();
       // A learner is never quite up to date while commands come.
@@ -110,7 +110,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       const [fourth = '', fifth = ''] = operator.spares;
       if (caseOf(cluster, ['promoted', 'founder']) === 'promoted') {
         addSparesAsLearners(cluster);
-        operator.begin(() => promoting(cluster, fourth));
+        operator.beginChange(() => promoting(cluster, fourth));
         const others = cutOff(cluster, [fourth]);
         cluster.note(`${fourth} does not hear that it becomes a voter`);
         cluster.crash(operator.awaitStable(others));
@@ -137,7 +137,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       const [learner = ''] = operator.spares;
       addSparesAsLearners(cluster);
       const isPromotion = caseOf(cluster, [true, false]);
-      const leader = operator.begin((self) =>
+      const leader = operator.beginChange((self) =>
         isPromotion ? promoting(cluster, learner) : removing(cluster, anyFollower(cluster, self)),
       );
       const others = cutOff(cluster, [leader, learner]);
@@ -164,19 +164,19 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       const [fourth = '', fifth = ''] = operator.spares;
       addSparesAsLearners(cluster);
       operator.change(promoting(cluster, fourth));
-      const first = operator.begin(() => promoting(cluster, fifth));
+      const first = operator.beginChange(() => promoting(cluster, fifth));
       const others = cutOff(cluster, [first, fifth]);
       const second = operator.awaitLeader(others);
       cluster.isolate(second);
       cluster.note(`${second} has been elected, and knows nothing of the change of ${first}`);
       for (let i = 0; i < 3; i++) {
-        operator.ask(second, removing(cluster, first));
+        operator.requestChange(second, removing(cluster, first));
         cluster.run(20);
       }
       cluster.heal();
       // The next leader gets no command, so it needs a no-op before it can accept.
       cluster.crash(operator.commit());
-      operator.begin((leader) => ({
+      operator.beginChange((leader) => ({
         voters: operator.committed.voters.filter((node) => node === leader || cluster.isUp(node)),
         learners: [],
       }));
@@ -199,7 +199,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
         learners: isDemoted ? [node] : [],
       });
       operator.commit();
-      const leader = operator.begin(membersWithout);
+      const leader = operator.beginChange(membersWithout);
       cluster.isolate(anyFollower(cluster, leader));
       cluster.run(120);
       cluster.heal();
@@ -222,7 +222,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       loseConfigurations(cluster, (configuration) =>
         voters.some((node) => !isVoter(configuration, node)),
       );
-      const leader = operator.begin((self) => removing(cluster, self));
+      const leader = operator.beginChange((self) => removing(cluster, self));
       awaitConfiguration(cluster, [leader], (configuration) => !isVoter(configuration, leader));
       cluster.run(60);
       cluster.note(`only ${leader} has the configuration without ${leader}`);

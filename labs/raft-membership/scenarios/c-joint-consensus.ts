@@ -14,9 +14,9 @@ import {
   awaitConfiguration,
   cutOff,
   loseConfigurations,
-  only,
   PARTITION_MS,
   SWARM,
+  votersOnly,
 } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
@@ -38,7 +38,7 @@ function stallInJoint(cluster: RaftCluster, except?: NodeId): NodeId {
     (configuration, to) =>
       to !== except && !isJoint(configuration) && isSameSet(configuration.voters, operator.spares),
   );
-  const leader = operator.begin(() => only(operator.spares));
+  const leader = operator.beginChange(() => votersOnly(operator.spares));
   awaitConfiguration(cluster, without(cluster.nodes, leader, except ?? leader), isJoint);
   cluster.run(60);
   return leader;
@@ -53,15 +53,15 @@ function replaceVotersInARow(cluster: RaftCluster): void {
     voters: [...without(operator.founders, replaced), first],
     learners: [...rest, replaced],
   });
-  operator.change(only(operator.spares));
+  operator.change(votersOnly(operator.spares));
   expectStableLeader(cluster);
   crashAll(cluster, [...operator.founders, cluster.draw.pick(operator.spares)]);
   operator.commit();
   restartAll(cluster);
-  const last = operator.change(only(cluster.nodes));
+  const last = operator.change(votersOnly(cluster.nodes));
   // Each half of a joint configuration may be a single voter.
   operator.change({ voters: [last], learners: without(cluster.nodes, last) });
-  operator.change(only(cluster.nodes));
+  operator.change(votersOnly(cluster.nodes));
 }
 
 export const jointConsensus: readonly Scenario<RaftContract>[] = [
@@ -98,7 +98,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
           cluster.draw.chance(0.5) ? spares : [...spares, ...without(founders, leader).slice(0, 1)],
         );
       } else {
-        const leader = operator.begin(() => only(spares));
+        const leader = operator.beginChange(() => votersOnly(spares));
         cutOff(
           cluster,
           split === 'leader with the old'
@@ -107,13 +107,13 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
         );
         operator.propose(leader);
         cluster.run(100);
-        operator.ask(leader, only(founders));
+        operator.requestChange(leader, votersOnly(founders));
       }
       cluster.filter(undefined);
       cluster.run(PARTITION_MS);
       cluster.heal();
       restartAll(cluster);
-      operator.change(only(spares));
+      operator.change(votersOnly(spares));
     },
   },
   {
@@ -133,7 +133,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
           cluster,
           (configuration, to) => isJoint(configuration) && founders.includes(to),
         );
-        const leader = operator.begin(() => only(spares));
+        const leader = operator.beginChange(() => votersOnly(spares));
         awaitConfiguration(cluster, spares, isJoint);
         cluster.crash(leader);
       } else {
@@ -143,7 +143,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
       }
       cluster.filter(undefined);
       const successor = operator.awaitLeader();
-      operator.ask(successor, { voters: founders, learners: spares.slice(0, 1) });
+      operator.requestChange(successor, { voters: founders, learners: spares.slice(0, 1) });
       operator.awaitStable();
       restartAll(cluster);
       expectStableLeader(cluster);

@@ -9,7 +9,7 @@ import { observedOf } from '../checks/observed.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { catchUpInRole, ROLE_CASES } from '../checks/roles.ts';
 import { expectRestored } from '../checks/stability.ts';
-import { anyFollower, cutOff, only, PARTITION_MS, SWARM } from '../checks/steps.ts';
+import { anyFollower, cutOff, PARTITION_MS, SWARM, votersOnly } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { LAG_MAX } from '../contract.ts';
@@ -36,7 +36,7 @@ function sendToOldAndNewMember(cluster: RaftCluster, position: Position): void {
   const absent = anyFollower(cluster, operator.commit());
   const others = cutOff(cluster, [absent]);
   const voters = [...operator.founders, ...newVoters];
-  operator.change(only(voters), others);
+  operator.change(votersOnly(voters), others);
   const index = snapshotIndex(cluster, position);
   for (const node of without(voters, absent)) operator.snapshot(node, index);
   cluster.heal();
@@ -56,7 +56,7 @@ function replaceLongerLog(cluster: RaftCluster): void {
   const leader = operator.commit();
   const others = cutOff(cluster, [leader]);
   for (let i = 0; i < 30; i++) operator.propose(leader);
-  operator.ask(leader, only(operator.committed.voters));
+  operator.requestChange(leader, votersOnly(operator.committed.voters));
   operator.commit(others);
   for (const node of others) operator.snapshot(node);
   cluster.heal();
@@ -101,10 +101,10 @@ function loseSnapshotsToLearner(cluster: RaftCluster): void {
   cluster.heal();
   for (let waitedMs = 0; waitedMs < PARTITION_MS; waitedMs += 100) {
     cluster.run(100);
-    operator.ask(leader, only(cluster.nodes));
+    operator.requestChange(leader, votersOnly(cluster.nodes));
   }
   cluster.filter(undefined);
-  operator.change(only(cluster.nodes));
+  operator.change(votersOnly(cluster.nodes));
 }
 
 export const snapshots: readonly Scenario<RaftContract>[] = [
@@ -127,7 +127,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       expectRestored(cluster, cluster.nodes, index);
       operator.commit();
       // This leader takes a snapshot while its log ends in a configuration that will be replaced.
-      const leader = operator.begin(() => only(members.voters));
+      const leader = operator.beginChange(() => votersOnly(members.voters));
       const others = cutOff(cluster, [leader]);
       operator.snapshot(leader);
       operator.commit(others);

@@ -3,10 +3,10 @@ import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import { isVoter } from '../checks/configurations.ts';
-import { LATEST_MESSAGE_MS } from '../checks/envelope.ts';
+import { MESSAGE_DELAY_MAX_MS } from '../checks/envelope.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectLeaderStays, expectTransfer } from '../checks/stability.ts';
-import { anyFollower, only, SCRIPTED, SWARM } from '../checks/steps.ts';
+import { anyFollower, SCRIPTED, SWARM, votersOnly } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
@@ -26,9 +26,9 @@ function removeTarget(cluster: RaftCluster): void {
     if (m.kind === 'request') return 'drop';
     return m.body?.term > term ? delayMs : undefined;
   });
-  operator.askForTransfer(leader, target);
+  operator.requestTransfer(leader, target);
   cluster.run(delayMs - 200);
-  operator.ask(leader, only(without(operator.founders, target)));
+  operator.requestChange(leader, votersOnly(without(operator.founders, target)));
   const isRemoved = cluster.runUntil(() => !isVoter(operator.committed, target), 150);
   cluster.filter(undefined);
   const state = cluster.inspect(leader);
@@ -50,7 +50,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const operator = operatorOf(cluster);
       const target = caseOf(cluster, TARGETS);
-      operator.change(only(cluster.nodes));
+      operator.change(votersOnly(cluster.nodes));
       for (let round = 0; round < 3; round++) {
         const to = anyFollower(cluster, operator.commit());
         if (target === 'behind') cluster.crash(to);
@@ -85,12 +85,12 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       const leader = operator.commit();
       const to = anyFollower(cluster, leader);
       cluster.crash(to);
-      operator.askForTransfer(leader, to);
+      operator.requestTransfer(leader, to);
       operator.commit();
       cluster.restart(to);
       operator.commit();
       // No command follows this change, so its entry is the last that is committed.
-      operator.begin(() => ({ voters: operator.founders, learners: operator.spares }));
+      operator.beginChange(() => ({ voters: operator.founders, learners: operator.spares }));
       operator.awaitStable();
       cluster.run(200);
       const first = operator.awaitStable();
@@ -113,11 +113,11 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       const { founders, spares } = operator;
       const leader = operator.change({ voters: founders, learners: spares.slice(0, 1) });
       const [second = '', third = ''] = without(founders, leader);
-      for (const to of [leader, ...spares]) operator.askForTransfer(leader, to);
-      operator.askForTransfer(second, third);
+      for (const to of [leader, ...spares]) operator.requestTransfer(leader, to);
+      operator.requestTransfer(second, third);
       cluster.filter(({ kind, method }) =>
         kind === 'request' && method === 'timeoutNow'
-          ? { duplicateAfterMs: LATEST_MESSAGE_MS }
+          ? { duplicateAfterMs: MESSAGE_DELAY_MAX_MS }
           : undefined,
       );
       expectTransfer(cluster, leader, second);

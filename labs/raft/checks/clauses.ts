@@ -15,8 +15,8 @@ import { BACKLOG_MAX, LONGEST_SNAPSHOT_CHARACTERS } from './envelope.ts';
 import { SILENT_WITHIN_MS } from './invariants/durability.ts';
 import {
   expectAgreedLeader,
-  expectCalm,
   expectCampaigns,
+  expectSteadyState,
   expectSteppedDown,
   REQUESTS_PER_SECOND_MAX,
   STEP_DOWN_WITHIN_MS,
@@ -26,7 +26,7 @@ import { expectReadServed, expectReadsAnswered } from './reads.ts';
 import { receivedStateOf } from './received-state.ts';
 import { expectSecondSnapshotKept } from './snapshots.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
-import { LATE_COMMIT_WITHIN_MS, LATE_ELECTION_WITHIN_MS, raft } from './workload.ts';
+import { RECOVERY_COMMIT_WITHIN_MS, RECOVERY_ELECTION_WITHIN_MS, raft } from './workload.ts';
 
 export type RaftClause = SimulatedClause<RaftContract>;
 
@@ -117,7 +117,7 @@ export const durability: RaftClause = {
   rules: ['durable-before-reply', 'durability', 'term-monotonic'],
   afterRecovery(cluster) {
     powerFailure(cluster);
-    raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+    raft(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
   },
 };
 
@@ -127,7 +127,7 @@ const durableCommits: RaftClause = {
   text: 'A committed entry is durable on a majority. That goes for the copy of the leader, too.',
 };
 
-/** A node that is silent as it should be owes no progress, so it gets its next boot first. */
+/** A node must stay silent after a failed fsync, so restart it before checking for progress. */
 function rebootSilentNodes(cluster: RaftCluster, nodes: readonly NodeId[]): void {
   for (const node of nodes) {
     if (receivedStateOf(cluster).failedFsyncAtMs(node) === undefined) continue;
@@ -149,7 +149,7 @@ export const snapshotsKept: RaftClause = {
   when: WITH_DISKS,
   text: 'A snapshot that is handed to a node whose disk works is durable within 1 s.',
   afterRecovery(cluster) {
-    for (let i = 0; i < 2; i++) raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+    for (let i = 0; i < 2; i++) raft(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
     expectSecondSnapshotKept(cluster, cluster.draw.pick(cluster.nodes));
   },
 };
@@ -166,7 +166,7 @@ export const election: RaftClause = {
   text: 'It has a leader within 3 s, or 5 s after the worst of the faults. Its other nodes follow within 0.5 s, and an old leader within 2 s.',
   rules: ['no-leader', 'not-followed', 'two-leaders-stay'],
   ...onConnectedMajority((cluster, nodes) => {
-    expectAgreedLeader(cluster, nodes, LATE_ELECTION_WITHIN_MS);
+    expectAgreedLeader(cluster, nodes, RECOVERY_ELECTION_WITHIN_MS);
   }),
 };
 
@@ -176,8 +176,8 @@ export const commits: RaftClause = {
   text: `All its nodes apply a command within 4 s, or 6 s after the worst of the faults. That needs no further command, and holds for a node that is ${BACKLOG_MAX} commands behind.`,
   rules: ['no-commit', 'not-applied-everywhere'],
   ...onConnectedMajority((cluster, nodes) => {
-    raft(cluster).expectCaughtUp({ nodes, withinMs: LATE_COMMIT_WITHIN_MS });
-    raft(cluster).commit({ nodes, withinMs: LATE_COMMIT_WITHIN_MS });
+    raft(cluster).expectCaughtUp({ nodes, withinMs: RECOVERY_COMMIT_WITHIN_MS });
+    raft(cluster).commit({ nodes, withinMs: RECOVERY_COMMIT_WITHIN_MS });
   }),
 };
 
@@ -188,7 +188,7 @@ export const stability: RaftClause = {
   rules: ['disturbed', 'leader-flapping'],
   whileFaulty(cluster, connectivity) {
     if (!usesPreVote(cluster) || connectedMajorities(cluster, connectivity).length === 0) return;
-    const withinMs = STEP_DOWN_WITHIN_MS + LATE_COMMIT_WITHIN_MS;
+    const withinMs = STEP_DOWN_WITHIN_MS + RECOVERY_COMMIT_WITHIN_MS;
     raft(cluster).commit({ nodes: connectivity.running, on: [], withinMs });
   },
 };
@@ -229,12 +229,12 @@ export const reads: RaftClause = {
   }),
 };
 
-export const calm: RaftClause = {
+export const steadyState: RaftClause = {
   id: 'calm',
   when: WITHOUT_FAULTS,
   text: `The leader stays, also when wall clocks are set. Three idle nodes send at most ${REQUESTS_PER_SECOND_MAX} requests a second (A2).`,
   rules: ['needless-election', 'too-many-messages'],
-  afterRecovery: (cluster) => expectCalm(cluster, 700),
+  afterRecovery: (cluster) => expectSteadyState(cluster, 700),
 };
 
 const COSTS: readonly RaftClause[] = [
@@ -266,7 +266,7 @@ export const CLAUSES: readonly RaftClause[] = [
   snapshotsKept,
   election,
   commits,
-  calm,
+  steadyState,
   ...COSTS,
   stability,
   preVotes,

@@ -2,7 +2,9 @@
 
 import type { Command } from '../contract.ts';
 
-/** What breaks a format that splits at a separator, or that takes characters for bytes. */
+/**
+ * Characters that break a format which splits at a separator, or confuses characters with bytes.
+ */
 export const SPECIAL_CHARACTERS = 'ü\n"a\\n", \t€\r\n\0|😀\u2028}] \n';
 
 const SHOWN_CHARACTERS_MAX = 30;
@@ -17,8 +19,8 @@ const SPECIAL_CHARACTERS_MAX = 10_000;
 
 /** Pads a text to `characters` in all. */
 export function padded(text: string, characters: number): string {
-  const awkward = characters <= SPECIAL_CHARACTERS_MAX ? SPECIAL_CHARACTERS : '';
-  return `${text} ${awkward}`.padEnd(characters, 'x');
+  const special = characters <= SPECIAL_CHARACTERS_MAX ? SPECIAL_CHARACTERS : '';
+  return `${text} ${special}`.padEnd(characters, 'x');
 }
 
 /** A command in one short line. */

@@ -11,7 +11,7 @@ import { receivedStateOf } from './received-state.ts';
 import { machinesOf } from './state-machines.ts';
 import { dropCampaignsOf, isCampaign } from './steps.ts';
 import type { RaftCluster } from './types.ts';
-import { LATE_COMMIT_WITHIN_MS, raft } from './workload.ts';
+import { RECOVERY_COMMIT_WITHIN_MS, raft } from './workload.ts';
 
 interface Roles {
   readonly leader: NodeId;
@@ -32,7 +32,7 @@ export interface DiskOperation {
   readonly isSlow?: boolean;
 }
 
-/** The fault strikes at the `nth` such boundary of the operation. */
+/** The fault is injected at the `nth` such boundary of the operation. */
 export interface DiskFault {
   readonly at: 'write' | 'fsync' | 'send' | 'failed fsync';
   readonly nth: number;
@@ -45,7 +45,7 @@ export const CRASHES = [...faultsAt('write', 4), ...faultsAt('fsync', 3), ...fau
 export const FAILED_FSYNCS = faultsAt('failed fsync', 3);
 
 /** Cuts the leader off with entries of its own, which the others replace by fewer. */
-function strandLeader(cluster: RaftCluster, { leader }: Roles): void {
+function divergeLeaderLog(cluster: RaftCluster, { leader }: Roles): void {
   const workload = raft(cluster);
   cluster.isolate(leader);
   workload.proposeMany(leader, 6);
@@ -112,7 +112,7 @@ export const LOG_OPERATIONS: readonly DiskOperation[] = [
     victim: 'leader',
     message: APPEND_REPLY,
     isSlow: true,
-    prepare: strandLeader,
+    prepare: divergeLeaderLog,
     begin: heal,
   },
   BOOT,
@@ -150,7 +150,7 @@ export const SNAPSHOT_OPERATIONS: readonly DiskOperation[] = [
     message: SNAPSHOT_REPLY,
     isSlow: true,
     prepare(cluster, roles) {
-      strandLeader(cluster, roles);
+      divergeLeaderLog(cluster, roles);
       compactAllBut(cluster, roles.leader);
     },
     begin: heal,
@@ -158,8 +158,10 @@ export const SNAPSHOT_OPERATIONS: readonly DiskOperation[] = [
   BOOT,
 ];
 
-/** Tries `rounds` of all pairs of an operation and a fault. Consecutive seeds share them out. */
-export function crossDiskFaults(
+/**
+ * Tries `rounds` of all pairs of an operation and a fault. Consecutive seeds cover different pairs.
+ */
+export function runDiskFaultMatrix(
   cluster: RaftCluster,
   options: {
     readonly operations: readonly DiskOperation[];
@@ -172,24 +174,24 @@ export function crossDiskFaults(
   const first = ((cluster.seed - 1) * rounds) % pairs.length;
   const share = [...pairs, ...pairs].slice(first, first + rounds);
   for (const { operation, fault } of cluster.draw.shuffle(share))
-    playRound(cluster, operation, fault);
-  raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+    runRound(cluster, operation, fault);
+  raft(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
 }
 
 const HEALTHY_DISK = { writeMs: 0.1, fsyncMs: 1 };
 /** On the slower disks, messages arrive in the middle of a write, an fsync or a recovery. */
 const DISKS = [HEALTHY_DISK, { writeMs: 0.1, fsyncMs: 12 }, { writeMs: 6, fsyncMs: 6 }];
 
-function playRound(cluster: RaftCluster, operation: DiskOperation, fault: DiskFault): void {
+function runRound(cluster: RaftCluster, operation: DiskOperation, fault: DiskFault): void {
   const { draw } = cluster;
-  const { leader } = raft(cluster).commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+  const { leader } = raft(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
   const roles = { leader, follower: draw.pick(without(cluster.nodes, leader)) };
   const victim = roles[operation.victim];
   operation.prepare?.(cluster, roles);
   cluster.note(`${victim} ${operation.text}`);
   cluster.disk(victim, draw.pick(DISKS));
   cluster.onCrash(victim, draw.pick(['lose', 'lose', 'torn', 'torn', 'seeded', 'keep'] as const));
-  strike(cluster, { operation, fault, roles, victim });
+  injectFault(cluster, { operation, fault, roles, victim });
   cluster.crash(victim);
   cluster.disarm(victim);
   cluster.filter(undefined);
@@ -201,7 +203,7 @@ function playRound(cluster: RaftCluster, operation: DiskOperation, fault: DiskFa
 }
 
 /** Begins the operation, and returns when the fault has had its effect or has not been reached. */
-function strike(
+function injectFault(
   cluster: RaftCluster,
   round: { operation: DiskOperation; fault: DiskFault; roles: Roles; victim: NodeId },
 ): void {

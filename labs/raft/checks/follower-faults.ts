@@ -20,15 +20,15 @@ export interface FollowerFault {
 type Decision = 'drop' | number | { duplicateAfterMs: number };
 
 /** A fault that filters the messages from or to the minority. */
-const ofMessages = (
+const messageFault = (
   text: string,
-  fateOf: (m: RaftMessage, isInbound: boolean, cluster: RaftCluster) => Decision | undefined,
+  decide: (m: RaftMessage, isInbound: boolean, cluster: RaftCluster) => Decision | undefined,
 ): FollowerFault => ({
   text,
   begin: (cluster, minority) =>
     cluster.filter((m) => {
       const isInbound = minority.includes(m.to);
-      return isInbound === minority.includes(m.from) ? undefined : fateOf(m, isInbound, cluster);
+      return isInbound === minority.includes(m.from) ? undefined : decide(m, isInbound, cluster);
     }),
 });
 
@@ -47,36 +47,36 @@ export const FOLLOWER_FAULTS: readonly FollowerFault[] = [
       for (const node of minority) cluster.pause(node);
     },
   },
-  ofMessages('nothing arrives', (_, isInbound) => (isInbound ? 'drop' : undefined)),
-  ofMessages('nothing gets out', (_, isInbound) => (isInbound ? undefined : 'drop')),
-  ofMessages('entries are lost', (m, isInbound) =>
+  messageFault('nothing arrives', (_, isInbound) => (isInbound ? 'drop' : undefined)),
+  messageFault('nothing gets out', (_, isInbound) => (isInbound ? undefined : 'drop')),
+  messageFault('entries are lost', (m, isInbound) =>
     isInbound && lastIndexIn(m) > 0 ? 'drop' : undefined,
   ),
-  ofMessages('only heartbeats arrive', (m, isInbound) =>
+  messageFault('only heartbeats arrive', (m, isInbound) =>
     isInbound && carriesLog(m) ? 'drop' : undefined,
   ),
-  ofMessages('only heartbeats are answered', (m, isInbound) =>
+  messageFault('only heartbeats are answered', (m, isInbound) =>
     !isInbound && carriesLog(m) ? 'drop' : undefined,
   ),
-  ofMessages('all but heartbeats is late', (m, isInbound) =>
+  messageFault('all but heartbeats is late', (m, isInbound) =>
     isInbound && carriesLog(m) ? LATE_MS : undefined,
   ),
-  ofMessages('replies are late', (m, isInbound) =>
+  messageFault('replies are late', (m, isInbound) =>
     !isInbound && m.kind === 'reply' ? LATE_MS : undefined,
   ),
-  ofMessages('half of the messages are lost', (_m, _isInbound, { draw }) =>
+  messageFault('half of the messages are lost', (_m, _isInbound, { draw }) =>
     draw.chance(0.5) ? 'drop' : undefined,
   ),
-  ofMessages('messages overtake each other', (_m, _isInbound, { draw }) =>
+  messageFault('messages overtake each other', (_m, _isInbound, { draw }) =>
     draw.int(1, draw.pick([10, 60, 400])),
   ),
-  ofMessages('messages arrive again later', (_m, _isInbound, { draw }) => ({
+  messageFault('messages arrive again later', (_m, _isInbound, { draw }) => ({
     duplicateAfterMs: draw.int(1, LATE_MS),
   })),
 ];
 
 /** The largest minority that does not include the leader. */
-export const minorityBeside = (cluster: RaftCluster, leader: NodeId) =>
+export const minorityWithout = (cluster: RaftCluster, leader: NodeId) =>
   without(cluster.nodes, leader).slice(0, Math.floor((cluster.nodes.length - 1) / 2));
 
 /**
@@ -93,7 +93,7 @@ export function injectIntoMinority(
   const workload = raft(cluster);
   const { draw } = cluster;
   for (const fault of draw.shuffle(FOLLOWER_FAULTS)) {
-    const minority = minorityBeside(cluster, workload.elect());
+    const minority = minorityWithout(cluster, workload.elect());
     const what = `${sortNodes(minority)}: ${fault.text}`;
     cluster.note(what);
     fault.begin(cluster, minority);

@@ -9,7 +9,7 @@ import { bounce } from './plans/hunt-actions.ts';
 import { machinesOf } from './state-machines.ts';
 import { firstFollowerOf, isCampaign, lastIndexIn } from './steps.ts';
 import type { RaftCluster } from './types.ts';
-import { LATE_COMMIT_WITHIN_MS, raft } from './workload.ts';
+import { RECOVERY_COMMIT_WITHIN_MS, raft } from './workload.ts';
 
 /** Most leaders have repeated an unanswered request by then. */
 const RESEND_MS = 1300;
@@ -96,5 +96,5 @@ export function overlapSnapshot(
   if (restarts) bounce(cluster, { node: follower });
   cluster.run(2 * gapMs);
   cluster.filter(undefined);
-  workload.commit({ withinMs: LATE_COMMIT_WITHIN_MS });
+  workload.commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
 }

@@ -67,8 +67,10 @@ export function expectAgreedLeader(
   return leader;
 }
 
-/** Checks that an idle cluster without faults keeps its leader, and is not too talkative. */
-export function expectCalm(cluster: RaftCluster, watchMs: number): void {
+/**
+ * Checks that an idle cluster without faults keeps its leader, and stays within the message limit.
+ */
+export function expectSteadyState(cluster: RaftCluster, watchMs: number): void {
   const workload = raft(cluster);
   const term = workload.termOf(workload.elect());
   const before = cluster.count('requests');
@@ -82,7 +84,7 @@ export function expectCalm(cluster: RaftCluster, watchMs: number): void {
   });
   if (cluster.nodes.length !== 3 || perSecond <= REQUESTS_PER_SECOND_MAX) return;
   // A short watch may have seen the end of a catch-up, or one heartbeat too many.
-  if (watchMs < LONG_WATCH_MS) expectCalm(cluster, LONG_WATCH_MS);
+  if (watchMs < LONG_WATCH_MS) expectSteadyState(cluster, LONG_WATCH_MS);
   else
     cluster.fail({
       kind: 'contract',

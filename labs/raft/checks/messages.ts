@@ -20,9 +20,9 @@ export const isLeaderMessage = (m: RaftMessage): m is LeaderMessage =>
 const CONTRACT_METHODS = new Set(['requestVote', 'preVote', 'appendEntries', 'installSnapshot']);
 
 /** Whether the message belongs to an RPC that the submission has added. */
-export const isOwnRpc = ({ method }: RaftMessage) => !CONTRACT_METHODS.has(method);
+export const isCustomRpc = ({ method }: RaftMessage) => !CONTRACT_METHODS.has(method);
 
-/** The last entry that a message of a leader speaks of. */
+/** The last entry that a leader's message refers to. */
 export function lastPositionOf(args: AppendEntriesArgs | InstallSnapshotArgs): Position {
   if (!('prevLogIndex' in args))
     return { index: args.lastIncludedIndex, term: args.lastIncludedTerm };

@@ -16,7 +16,7 @@ export interface Accepted {
 
 export class Proposals {
   readonly #cluster: RaftCluster;
-  readonly #byPlace = new Table<Term, LogIndex, Accepted>();
+  readonly #byPosition = new Table<Term, LogIndex, Accepted>();
   readonly #byCommand = new Map<Command, Accepted>();
   readonly #lastByTerm = new Map<Term, Accepted>();
   /** A node without peers and without a disk may apply a command before `propose` returns. */
@@ -46,7 +46,7 @@ export class Proposals {
         lookAt: 'what does propose check first, and does inspect show the same role?',
       });
     const accepted = { command, index: answer.index, term: answer.term, leader: node };
-    this.#byPlace.set(accepted.term, accepted.index, accepted);
+    this.#byPosition.set(accepted.term, accepted.index, accepted);
     this.#byCommand.set(command, accepted);
     this.#lastByTerm.set(accepted.term, accepted);
     return accepted;
@@ -58,7 +58,7 @@ export class Proposals {
   }
 
   #expectProposed(node: NodeId, { index, term, command }: RaftOutputs['apply']): void {
-    const expected = this.#byPlace.get(term, index);
+    const expected = this.#byPosition.get(term, index);
     if ((expected?.command ?? null) === command) return;
     // If a no-op stands in the place of a command, that command shows up elsewhere, or never.
     if (command === null && expected?.command !== '') return;

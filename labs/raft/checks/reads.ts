@@ -73,7 +73,8 @@ function expectFresh(cluster: RaftCluster, node: NodeId, answer: LogIndex, commi
 
 /** Unless the node has heard from a majority since the call, its answer is fresh only by luck. */
 function expectConfirmed(cluster: RaftCluster, { node, atMs }: Read, heard: readonly NodeId[]) {
-  if (2 * (heard.length + 1) > cluster.nodes.length || receivedStateOf(cluster).hasOwnRpcs) return;
+  if (2 * (heard.length + 1) > cluster.nodes.length || receivedStateOf(cluster).hasCustomRpcs)
+    return;
   cluster.fail({
     kind: 'safety',
     ruleId: 'unconfirmed-read',

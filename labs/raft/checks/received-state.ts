@@ -5,7 +5,7 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import type { AppendEntriesArgs, Command, LogIndex, RequestVoteArgs, Term } from '../contract.ts';
-import { isOwnRpc, lastPositionOf, type Position } from './messages.ts';
+import { isCustomRpc, lastPositionOf, type Position } from './messages.ts';
 import { Table } from './table.ts';
 import type { RaftContract, RaftMessage } from './types.ts';
 
@@ -30,9 +30,9 @@ class ReceivedState {
   readonly #leaders = new Map<Term, NodeId>();
   #sequence: Sequence = 0;
   /** Entries may travel in RPCs that the submission has added, so what has not arrived is unknown. */
-  hasOwnRpcs = false;
+  hasCustomRpcs = false;
   /** Set by a scenario whose failed fsync is that of a file. No later fsync makes up for that. */
-  areRetriesVoid = false;
+  ignoresFsyncRetries = false;
 
   #of(node: NodeId): ReceivedByNode {
     let received = this.#nodes.get(node);
@@ -66,7 +66,7 @@ class ReceivedState {
 
   /** A leader has the entries that it sends, whether or not they have arrived from elsewhere. */
   recordSend(m: RaftMessage): void {
-    this.hasOwnRpcs ||= isOwnRpc(m);
+    this.hasCustomRpcs ||= isCustomRpc(m);
     if (m.kind !== 'request' || m.method !== 'appendEntries') return;
     this.recordLeader(m.from, m.body.term);
     this.#recordEntries(m.from, m.body, 0);
@@ -88,8 +88,9 @@ class ReceivedState {
   recordFailedFsync(node: NodeId, atMs: number): void {
     const received = this.#of(node);
     received.failedFsyncAtMs = atMs;
-    // One that stays pending is taken for the next that succeeds, which so covers nothing newer.
-    if (!this.areRetriesVoid) received.pendingFsyncs.shift();
+    // If it stays pending, the next successful fsync inherits its start, and so covers nothing
+    // newer.
+    if (!this.ignoresFsyncRetries) received.pendingFsyncs.shift();
   }
 
   recordCrash(node: NodeId): void {
@@ -106,7 +107,7 @@ class ReceivedState {
 
   /** Whether the node has made this entry, or has been sent it, or a snapshot that may cover it. */
   mayHave(node: NodeId, { index, term }: Position): boolean {
-    if (index === 0 || this.hasOwnRpcs || this.#leaders.get(term) === node) return true;
+    if (index === 0 || this.hasCustomRpcs || this.#leaders.get(term) === node) return true;
     const { entries, snapshots } = this.#of(node);
     return (
       entries.get(term, index) !== undefined ||
@@ -138,7 +139,7 @@ const createReceivedState = () => new ReceivedState();
 export const receivedStateOf = (run: Pick<InvariantContext, 'state'>) =>
   run.state('raft received state', createReceivedState);
 
-/** Keeps the received state up to date. It must come before the invariants that use them. */
+/** Keeps the received state up to date. It must come before the invariants that use it. */
 export const trackReceivedState = (): Invariant<RaftContract> => ({
   name: 'received state',
   onSend: (m, context) => receivedStateOf(context).recordSend(m),

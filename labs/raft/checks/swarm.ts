@@ -2,7 +2,6 @@
 
 import { type Draw, type Envelope, type NodeId, swarm } from 'faultlab';
 import {
-  calm,
   campaigns,
   checkQuorum,
   commits,
@@ -13,6 +12,7 @@ import {
   silence,
   snapshotsKept,
   stability,
+  steadyState,
 } from './clauses.ts';
 import {
   DISK_FAULTS,
@@ -93,18 +93,22 @@ const ALL_CLAUSES = [
   commits,
   reads,
   stability,
-  calm,
+  steadyState,
   snapshotsKept,
   durability,
 ];
 
 export const SWARMS = {
-  elections: swarmOver(shortFaultEnvelope(NETWORK_FAULTS, ['idle']), [campaigns, election, calm]),
+  elections: swarmOver(shortFaultEnvelope(NETWORK_FAULTS, ['idle']), [
+    campaigns,
+    election,
+    steadyState,
+  ]),
   replication: swarmOver(shortFaultEnvelope(NETWORK_FAULTS, ['propose', 'propose', 'misdirect']), [
     campaigns,
     election,
     commits,
-    calm,
+    steadyState,
   ]),
   persistence: swarmOver(shortFaultEnvelope(ALL_FAULTS, ['propose', 'propose', 'misdirect']), [
     silence,
@@ -135,6 +139,6 @@ export const SWARMS = {
     ]),
     [checkQuorum, election, commits, reads, stability],
   ),
-  brisk: swarmOver(shortFaultEnvelope(ALL_FAULTS, ENVELOPE.inputs.what), ALL_CLAUSES),
+  shortFaults: swarmOver(shortFaultEnvelope(ALL_FAULTS, ENVELOPE.inputs.what), ALL_CLAUSES),
   wholeEnvelope: swarmOver(ENVELOPE, ALL_CLAUSES),
 };

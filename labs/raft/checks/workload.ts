@@ -19,8 +19,8 @@ export const ELECTION_WITHIN_MS = 3000;
 /** The time limit for a commit, which allows for one change of leader. */
 export const COMMIT_WITHIN_MS = 4000;
 /** The time limits after the worst of the faults. */
-export const LATE_ELECTION_WITHIN_MS = 5000;
-export const LATE_COMMIT_WITHIN_MS = 6000;
+export const RECOVERY_ELECTION_WITHIN_MS = 5000;
+export const RECOVERY_COMMIT_WITHIN_MS = 6000;
 
 /** A name has about this many characters. */
 const NAME_CHARACTERS = 8;
@@ -130,8 +130,8 @@ export class RaftWorkload {
 
   /**
    * Checks that all of `nodes` apply the last command that their leader has accepted. No further
-   * command is proposed, as it could wake a leader that has fallen asleep. A new leader owes nothing
-   * for the commands of an old one, so then one is.
+   * command is proposed, as that could restart stalled replication. A new leader need not commit
+   * its predecessor's commands, so after a leader change a new command is committed instead.
    */
   expectCaughtUp({ nodes = this.#cluster.nodes, withinMs = COMMIT_WITHIN_MS } = {}): void {
     const sinceMs = this.#cluster.nowMs;
@@ -143,7 +143,7 @@ export class RaftWorkload {
         this.#failWithoutCommit(last, nodes, sinceMs);
       if (isDone()) return;
     }
-    this.commit({ nodes, withinMs: LATE_COMMIT_WITHIN_MS });
+    this.commit({ nodes, withinMs: RECOVERY_COMMIT_WITHIN_MS });
   }
 
   #leads(node: NodeId, term: number): boolean {
@@ -198,7 +198,7 @@ export class RaftWorkload {
     const { nodes, draw } = this.#cluster;
     const majority = draw.shuffle(nodes).slice(0, Math.floor(nodes.length / 2) + 1);
     this.#cluster.filter(undefined);
-    this.#cluster.network({ ...CALM_NETWORK });
+    this.#cluster.network({ ...RELIABLE_NETWORK });
     this.#cluster.note(`from here on only ${sortNodes(majority)} are connected`);
     for (const node of nodes) {
       this.#cluster.resume(node);
@@ -206,8 +206,8 @@ export class RaftWorkload {
     }
     for (const node of majority) this.#cluster.restart(node);
     this.#cluster.partition(majority);
-    this.elect(majority, LATE_ELECTION_WITHIN_MS);
-    this.commit({ nodes: majority, withinMs: LATE_COMMIT_WITHIN_MS });
+    this.elect(majority, RECOVERY_ELECTION_WITHIN_MS);
+    this.commit({ nodes: majority, withinMs: RECOVERY_COMMIT_WITHIN_MS });
     return majority;
   }
 
@@ -227,7 +227,13 @@ export class RaftWorkload {
   }
 }
 
-const CALM_NETWORK = { dropChance: 0, duplicateChance: 0, minMs: 1, typicalMs: 3, tailChance: 0 };
+const RELIABLE_NETWORK = {
+  dropChance: 0,
+  duplicateChance: 0,
+  minMs: 1,
+  typicalMs: 3,
+  tailChance: 0,
+};
 
 /** The workload of a run, created when the run starts. */
 export function raft(cluster: RaftCluster): RaftWorkload {

@@ -5,9 +5,9 @@ import { without } from '../../kit/nodes.ts';
 import { LONGEST_FAULT_MS } from '../checks/envelope.ts';
 import {
   expectAgreedLeader,
-  expectCalm,
   expectCampaigns,
   expectFollowed,
+  expectSteadyState,
   LONG_WATCH_MS,
 } from '../checks/leadership.ts';
 import { isLeaderMessage } from '../checks/messages.ts';
@@ -16,7 +16,7 @@ import { COSTLY, RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { firstFollowerOf, lastIndexIn } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { ELECTION_WITHIN_MS, LATE_ELECTION_WITHIN_MS, raft } from '../checks/workload.ts';
+import { ELECTION_WITHIN_MS, RECOVERY_ELECTION_WITHIN_MS, raft } from '../checks/workload.ts';
 
 /** Delays all votes, so that they reach candidates that have gone on to a later term. */
 function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
@@ -52,7 +52,7 @@ function delayPreVotesPastVictory(cluster: RaftCluster, leader: NodeId): void {
 
 /** Changes leaders until one has led three times. A timer left from an earlier term then shows. */
 function electRepeatedly(cluster: RaftCluster): void {
-  const agree = () => expectAgreedLeader(cluster, cluster.nodes, LATE_ELECTION_WITHIN_MS);
+  const agree = () => expectAgreedLeader(cluster, cluster.nodes, RECOVERY_ELECTION_WITHIN_MS);
   const leaders: NodeId[] = [];
   for (let leader = agree(); leaders.filter((id) => id === leader).length < 2; leader = agree()) {
     leaders.push(leader);
@@ -61,7 +61,7 @@ function electRepeatedly(cluster: RaftCluster): void {
     cluster.heal();
   }
   cluster.run(500);
-  expectCalm(cluster, 700);
+  expectSteadyState(cluster, 700);
 }
 
 export const election: readonly Scenario<RaftContract>[] = [
@@ -101,7 +101,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       raft(cluster).elect();
       cluster.run(500);
-      expectCalm(cluster, LONG_WATCH_MS);
+      expectSteadyState(cluster, LONG_WATCH_MS);
     },
   },
   {

@@ -3,7 +3,12 @@
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { CRASHES, crossDiskFaults, FAILED_FSYNCS, LOG_OPERATIONS } from '../checks/disk-faults.ts';
+import {
+  CRASHES,
+  FAILED_FSYNCS,
+  LOG_OPERATIONS,
+  runDiskFaultMatrix,
+} from '../checks/disk-faults.ts';
 import { expectCampaigns } from '../checks/leadership.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
 import { shortTerms } from '../checks/plans/leader-changes.ts';
@@ -316,7 +321,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       electAndCommit(cluster, n1);
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       cluster.isolate(n3);
-      receivedStateOf(cluster).areRetriesVoid = true;
+      receivedStateOf(cluster).ignoresFsyncRetries = true;
       cluster.failNextFsync(n2);
       const leader = workload.leader([n1, n2]) ?? n1;
       const commands = [1, 2, 3].map(() => {
@@ -336,7 +341,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
         kind: 'safety',
         ruleId: 'durability',
         rule: 'Durability: what was committed is there after any crash (Raft §5.4, Figure 2)',
-        evidence: `${lost} was committed with n2, whose fsync had failed; after a crash n2 does not have it`,
+        evidence: `${lost} was committed with ${n2}, whose fsync had failed; after a crash ${n2} does not have it`,
       });
     },
   },
@@ -616,7 +621,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: { test: 6, grade: 30 },
     lookAt: 'what do the files look like after this crash, and after the next one?',
     run: (cluster) =>
-      crossDiskFaults(cluster, { operations: LOG_OPERATIONS, faults: CRASHES, rounds: 18 }),
+      runDiskFaultMatrix(cluster, { operations: LOG_OPERATIONS, faults: CRASHES, rounds: 18 }),
   },
   {
     id: 'C19',
@@ -626,7 +631,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: SCRIPTED,
     lookAt: 'does every fsync report to the same place: of a vote, of entries, and at a boot?',
     run(cluster) {
-      crossDiskFaults(cluster, { operations: LOG_OPERATIONS, faults: FAILED_FSYNCS, rounds: 9 });
+      runDiskFaultMatrix(cluster, { operations: LOG_OPERATIONS, faults: FAILED_FSYNCS, rounds: 9 });
       failFsyncDuringCampaign(cluster);
     },
   },

@@ -6,8 +6,8 @@ import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
   CRASHES,
-  crossDiskFaults,
   FAILED_FSYNCS,
+  runDiskFaultMatrix,
   SNAPSHOT_OPERATIONS,
 } from '../checks/disk-faults.ts';
 import { LONGEST_SNAPSHOT_CHARACTERS } from '../checks/envelope.ts';
@@ -146,7 +146,7 @@ function delaySnapshotPastTerm(cluster: RaftCluster, { isBooting }: { isBooting:
     cluster.run(300);
     cluster.disk(follower, { writeMs: 0.1 });
     const isInstalled = machinesOf(cluster).restoredUpTo(follower) === late.lastIncludedIndex;
-    cluster.expect(!isInstalled || receivedStateOf(cluster).hasOwnRpcs, {
+    cluster.expect(!isInstalled || receivedStateOf(cluster).hasCustomRpcs, {
       kind: 'safety',
       ruleId: 'stale-term',
       rule: 'A request of an older term is refused (Raft §5.1; Figure 13, 1)',
@@ -592,7 +592,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const faults = [...CRASHES, ...FAILED_FSYNCS];
       machinesOf(cluster).snapshotCharacters = 100;
-      crossDiskFaults(cluster, { operations: SNAPSHOT_OPERATIONS, faults, rounds: 20 });
+      runDiskFaultMatrix(cluster, { operations: SNAPSHOT_OPERATIONS, faults, rounds: 20 });
       raft(cluster).commit();
       expectSecondSnapshotKept(cluster, cluster.draw.pick(cluster.nodes));
     },

@@ -302,7 +302,7 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     ...planned(actions, (draw, ids) => withReads(draw, drawPlan(draw, ids, 6, SINGLE_NODE_FAULTS))),
   },
   { ...baseHunt, id: 'H14', title: 'any mix of short faults, without reads', ...SWARMS.snapshots },
-  { ...partEHunt, id: 'H15', title: 'any mix of short faults', ...SWARMS.brisk },
+  { ...partEHunt, id: 'H15', title: 'any mix of short faults', ...SWARMS.shortFaults },
   {
     ...partEHunt,
     id: 'H16',

@@ -107,7 +107,7 @@ const PROGRESS: readonly ShardClause[] = [
   },
 ];
 
-const CALM: readonly ShardClause[] = [
+const WITHOUT_LOSS: readonly ShardClause[] = [
   {
     id: 'one-request',
     text: 'While leaders and shards stay, a get, put, append or cas takes one request (1.2 on average), and none to a controller.',
@@ -183,7 +183,7 @@ const SPLITS: readonly ShardClause[] = [
 export const clauses: readonly ShardClause[] = [
   ...ALWAYS,
   ...under('Once majorities of the controllers and groups in question can be reached', PROGRESS),
-  ...under('When no message is lost', CALM),
+  ...under('When no message is lost', WITHOUT_LOSS),
   ...under('From part E on', TIMES),
   ...under('From part F on', TRANSACTIONS),
   ...under('In part G', SPLITS),

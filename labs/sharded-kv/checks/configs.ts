@@ -32,7 +32,7 @@ export function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
       lookAt: 'from which state is the answer taken, and is it committed?',
     });
   }
-  // A query that gets another configuration than it has named is a query for the latest.
+  // A query that returns a number other than the one requested counts as a query for the latest.
   const inOrder = controlResults.filter(
     ({ input, config }) => input.kind !== 'query' || input.num !== config.num,
   );
@@ -58,7 +58,7 @@ const formatGroups = (groups: Config['groups']) =>
     .join('; ') || '(none)';
 
 /** Checks the groups after a change that was possible, and that a move has moved only its shard. */
-export function expectMade(
+export function expectChangeApplied(
   cluster: Cluster<ShardedKvContract>,
   before: Config,
   change: Change,

@@ -1,4 +1,7 @@
-/** Steps in which a request reaches a log when its client has long moved on, or is heard very late. */
+/**
+ * Steps in which a request reaches a log when its client has long moved on, or its reply arrives
+ * very late.
+ */
 import type { Cluster, NodeId } from 'faultlab';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -12,10 +15,12 @@ import { ANSWER_WITHIN_MS, type ClientOperation, shardWorkload } from './workloa
 export const LATE_MS = MAX_OFFSET_MS - 10;
 /** Longer than any time after which a program is likely to forget a client. */
 const CLIENT_SILENCE_MS = 65_000;
-/** A client that never asks the followers is not kept from the leader for longer. */
+/**
+ * The longest that requests to the leader are dropped, in case a client never tries the followers.
+ */
 const LEADER_UNREACHABLE_MS_MAX = 2500;
 
-interface Pair {
+interface RequestPair {
   readonly group: GroupId;
   readonly client: NodeId;
   readonly first: ClientOperation;
@@ -29,7 +34,10 @@ interface Pair {
  * is cut off. Its successor takes the second, and then a late copy of the first, before it has applied
  * anything. So only `apply` can tell that the copy is old.
  */
-export function repeatBehindNext(cluster: Cluster<ShardedKvContract>, pair: Pair): void {
+export function redeliverAfterNextRequest(
+  cluster: Cluster<ShardedKvContract>,
+  pair: RequestPair,
+): void {
   const { group, client, second, secondClient = client } = pair;
   const workload = shardWorkload(cluster);
   const leader = workload.leader(group);
@@ -56,7 +64,7 @@ export function repeatBehindNext(cluster: Cluster<ShardedKvContract>, pair: Pair
 /** Performs the first operation. Returns when its copies will arrive at the followers. */
 function answerAndCutOff(
   cluster: Cluster<ShardedKvContract>,
-  { group, client, first }: Pair,
+  { group, client, first }: RequestPair,
   leader: NodeId,
 ): number {
   const workload = shardWorkload(cluster);
@@ -80,7 +88,8 @@ function answerAndCutOff(
     () => isAnswered || !workload.isBusy(client),
     LEADER_UNREACHABLE_MS_MAX + ANSWER_WITHIN_MS,
   );
-  // The cut loses the news of the commit. After its restart the leader sends the client on at once.
+  // The cut hides the commit from the followers. Once restarted, the old leader turns the client
+  // away at once.
   cutBetween(cluster, [leader], followers);
   cluster.crash(leader);
   cluster.restart(leader);
@@ -89,13 +98,13 @@ function answerAndCutOff(
 }
 
 /**
- * Lets a client hear nothing for a minute after its operation is done. `overtake` runs at the
+ * Lets a client hear nothing for a minute after its operation is done. `runOtherClients` runs at the
  * beginning and at the end of that time, when the client cannot even repeat its request.
  */
-export function hearAfterAMinute(
+export function withholdReplyForAMinute(
   cluster: Cluster<ShardedKvContract>,
   { client, operation }: { readonly client: NodeId; readonly operation: ClientOperation },
-  overtake: () => void,
+  runOtherClients: () => void,
 ): void {
   const workload = shardWorkload(cluster);
   let isDone = false;
@@ -108,9 +117,9 @@ export function hearAfterAMinute(
   cluster.runUntil(() => isDone, ANSWER_WITHIN_MS);
   cluster.isolate(client);
   cluster.filter(undefined);
-  overtake();
+  runOtherClients();
   cluster.run(CLIENT_SILENCE_MS);
-  overtake();
+  runOtherClients();
   cluster.heal();
   workload.settle();
 }

@@ -21,7 +21,7 @@ const VOTES_LOST_MS = 600;
 /** How long the decision stays unacknowledged after that, which keeps the record alive. */
 const ACKNOWLEDGEMENTS_LOST_MS = 1000;
 /** Time for a coordinator to tell the other group, before its followers elect another. */
-const TELLING_MS = 60;
+const NOTIFY_MS = 60;
 const STEP_WITHIN_MS = 1000;
 
 /** The RPC of a message, and its `kind` where one RPC serves several purposes. */
@@ -90,12 +90,12 @@ function crashAtNextEntry(cluster: Cluster<ShardedKvContract>, leader: NodeId): 
   const before = appliedIndex();
   cluster.runUntil(() => appliedIndex() !== before, STEP_WITHIN_MS);
   // What it has sent since it applied the entry would tell its followers of the commit.
-  const tellsOthers = caseOf(cluster, [false, true]);
-  const unaware = tellsOthers ? nodesOf(cluster, groupOf(leader)) : cluster.nodes;
+  const notifiesOthers = caseOf(cluster, [false, true]);
+  const unaware = notifiesOthers ? nodesOf(cluster, groupOf(leader)) : cluster.nodes;
   cutBetween(cluster, [leader], without(unaware, leader));
-  if (tellsOthers) {
+  if (notifiesOthers) {
     cluster.filter(undefined);
-    cluster.run(TELLING_MS);
+    cluster.run(NOTIFY_MS);
   }
   cluster.crash(leader);
   cluster.note(`${leader} had all votes, and has just applied its next entry`);

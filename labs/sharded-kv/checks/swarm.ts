@@ -14,7 +14,7 @@ const HISTORIES = ['changes', 'linearizability', 'snapshots', 'serializability']
 interface SwarmScope {
   readonly kinds: Envelope<ShardInput>['inputs']['kinds'];
   /** Whether garbage and traffic at rest are checked, which needs part D. */
-  readonly mustBeTidy?: boolean;
+  readonly checksCleanup?: boolean;
   /** @default the envelope with short faults */
   readonly envelope?: Envelope<ShardInput>;
 }
@@ -24,7 +24,9 @@ function leaders(cluster: Cluster<ShardedKvContract>): NodeId[] {
   return [CONTROLLERS, ...observed.groupIds].flatMap((group) => observed.leaderOf(group) ?? []);
 }
 
-/** Whole groups, and a leader with a client, which hears what that says after it has been deposed. */
+/**
+ * Whole groups, and each leader paired with a client, which still reaches it after it is deposed.
+ */
 function groups(cluster: Cluster<ShardedKvContract>): NodeId[][] {
   const observed = observedState(cluster);
   return [
@@ -35,10 +37,10 @@ function groups(cluster: Cluster<ShardedKvContract>): NodeId[][] {
 
 export function shardSwarm({
   kinds,
-  mustBeTidy = false,
+  checksCleanup = false,
   envelope = shortFaultEnvelope,
 }: SwarmScope) {
-  const checked = [...PROGRESS, ...(mustBeTidy ? CLEANUP : []), ...HISTORIES];
+  const checked = [...PROGRESS, ...(checksCleanup ? CLEANUP : []), ...HISTORIES];
   return swarm<ShardedKvContract, ShardInput>({
     envelope: { ...envelope, inputs: { ...envelope.inputs, kinds } },
     clauses: checked.flatMap((id) => clauses.filter((clause) => clause.id === id)),

@@ -13,7 +13,7 @@ import type { ShardedKvContract } from './types.ts';
 import { type KeyOperation, keyIn, shardWorkload } from './workload.ts';
 
 /** The shards of the keys, and their places among the split points. */
-const PLACES = [
+const KEY_POSITIONS = [
   [0, '2'],
   [8, '2'],
   [0, '6'],
@@ -25,13 +25,13 @@ const SPLIT_POINTS = ['3', '5', '6'];
 /** No change is begun while a group is this far behind, so that it can catch up in time. */
 const BACKLOG_MAX = 4;
 
-type Family = 'plain' | 'timed' | 'transacted';
+type KeyFamily = 'plain' | 'timed' | 'transacted';
 
 /** The keys of one workload. */
-export const swarmKeys = (cluster: Cluster<ShardedKvContract>, family: Family): string[] =>
-  PLACES.map(([shard, place]) => keyIn(cluster, shard, `${place}${family.slice(0, 2)}`));
+export const swarmKeys = (cluster: Cluster<ShardedKvContract>, family: KeyFamily): string[] =>
+  KEY_POSITIONS.map(([shard, suffix]) => keyIn(cluster, shard, `${suffix}${family.slice(0, 2)}`));
 
-interface Turn {
+interface OperationContext {
   readonly client: NodeId;
   readonly keyCount: number;
   readonly draw: Draw;
@@ -85,24 +85,24 @@ class Traffic {
     return client;
   }
 
-  #perform(kind: SwarmKind, turn: Turn): void {
-    const { client, draw, then } = turn;
+  #perform(kind: SwarmKind, context: OperationContext): void {
+    const { client, draw, then } = context;
     const store = timestampWorkload(this.#cluster);
     const txns = transactionWorkload(this.#cluster);
-    const keysOf = (family: Family) =>
-      draw.shuffle(swarmKeys(this.#cluster, family).slice(0, turn.keyCount));
-    const keyOf = (family: Family) => draw.pick(keysOf(family));
+    const keysOf = (family: KeyFamily) =>
+      draw.shuffle(swarmKeys(this.#cluster, family).slice(0, context.keyCount));
+    const keyOf = (family: KeyFamily) => draw.pick(keysOf(family));
     switch (kind) {
       case 'get':
       case 'put':
       case 'append':
       case 'cas':
-        this.#onKey(kind, keyOf('plain'), turn);
+        this.#onKey(kind, keyOf('plain'), context);
         break;
       case 'move':
       case 'join or leave':
       case 'split':
-        this.#change(this.#drawChange(kind, turn), turn);
+        this.#change(this.#drawChange(kind, context), context);
         break;
       case 'putAt':
         store.write(client, keyOf('timed'), then);
@@ -132,12 +132,12 @@ class Traffic {
         store.snapshot(client, keysOf('transacted'), then);
         break;
       case 'jump':
-        this.#jumpClocks(turn);
+        this.#jumpClocks(context);
         break;
     }
   }
 
-  #onKey(kind: KeyOperation['kind'], key: string, { client, then }: Turn): void {
+  #onKey(kind: KeyOperation['kind'], key: string, { client, then }: OperationContext): void {
     const workload = shardWorkload(this.#cluster);
     const [from, value] = [this.#lastSeen.get(key) ?? '', workload.newValue()];
     const operations = {
@@ -154,13 +154,16 @@ class Traffic {
     });
   }
 
-  #drawChange(kind: 'move' | 'join or leave' | 'split', { keyCount, draw }: Turn): Change {
+  #drawChange(
+    kind: 'move' | 'join or leave' | 'split',
+    { keyCount, draw }: OperationContext,
+  ): Change {
     const { latestConfig, groupIds } = observedState(this.#cluster);
-    const [first, place] = draw.pick(PLACES.slice(0, keyCount));
+    const [first, suffix] = draw.pick(KEY_POSITIONS.slice(0, keyCount));
     const key = keyIn(
       this.#cluster,
       first,
-      kind === 'split' ? draw.pick(SPLIT_POINTS) : `${place}z`,
+      kind === 'split' ? draw.pick(SPLIT_POINTS) : `${suffix}z`,
     );
     const shard = shardIn(latestConfig, key);
     if (kind === 'split') return { kind, shard, at: key };
@@ -172,7 +175,7 @@ class Traffic {
     return kind === 'move' ? { kind, shard, group } : { kind: 'leave', groups: [group] };
   }
 
-  #change(change: Change, { client, then }: Turn): void {
+  #change(change: Change, { client, then }: OperationContext): void {
     const { latestConfig, groupIds, groups } = observedState(this.#cluster);
     const slowestNum = Math.min(...groupIds.map((id) => groups.get(id)?.num ?? 0));
     if (latestConfig.num + this.#pendingChanges - slowestNum >= BACKLOG_MAX) {
@@ -187,7 +190,7 @@ class Traffic {
   }
 
   /** Sets the clock of the client, of a replica or of a group to either end of what is allowed. */
-  #jumpClocks({ client, draw, then }: Turn): void {
+  #jumpClocks({ client, draw, then }: OperationContext): void {
     const observed = observedState(this.#cluster);
     const group = observed.nodesOf(draw.pick(observed.groupIds));
     const offsetMs = (draw.pick([-1, 1]) * SAFE_OFFSET * MAX_OFFSET_MS) / 2;

@@ -42,7 +42,7 @@ const ISOLATION_MS = 100;
 /** The limit from a configuration change until all shards are served, once faults are over. */
 export const SETTLE_WITHIN_MS = 6000;
 
-const ODD_TEXTS = ['__proto__', 'constructor', '007', 'a:b,c/d=e|f', '"\\ \n', 'Grüße 😀'];
+const EDGE_CASE_STRINGS = ['__proto__', 'constructor', '007', 'a:b,c/d=e|f', '"\\ \n', 'Grüße 😀'];
 
 /** The operations of parts A to D. Snapshot reads are in `timestamp-workload.ts`. */
 export type KeyOperation = Extract<Operation, { readonly key: string }>;
@@ -280,8 +280,9 @@ export class ShardWorkload {
   }
 
   /** Writes keys and values that a format of commands, snapshots or moves may mangle. */
-  writeOddTexts(client: NodeId): void {
-    for (const text of ODD_TEXTS) this.callAndWait(client, { kind: 'put', key: text, value: text });
+  writeEdgeCaseStrings(client: NodeId): void {
+    for (const text of EDGE_CASE_STRINGS)
+      this.callAndWait(client, { kind: 'put', key: text, value: text });
     const key = keyIn(this.#cluster, 0, 'emptied');
     for (const value of [this.newValue(), ''])
       this.callAndWait(client, { kind: 'put', key, value });

@@ -5,9 +5,14 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectBalanced } from '../checks/balance.ts';
-import { expectMade, expectOneHistory, formatWithGroups, isSameConfig } from '../checks/configs.ts';
+import {
+  expectChangeApplied,
+  expectOneHistory,
+  formatWithGroups,
+  isSameConfig,
+} from '../checks/configs.ts';
 import { expectNoFlood } from '../checks/costs.ts';
-import { hearAfterAMinute, repeatBehindNext } from '../checks/late-requests.ts';
+import { redeliverAfterNextRequest, withholdReplyForAMinute } from '../checks/late-requests.ts';
 import { actions, delayNextRequest, healAllFaults, isSuccessReply } from '../checks/nemesis.ts';
 import { CONTROLLERS, observedState } from '../checks/observed-state.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
@@ -83,7 +88,7 @@ const nonOwnerOf = (cluster: Cluster<ShardedKvContract>, shard: number): GroupId
 };
 
 /** Checks that no change has made a configuration since that with the number `num`. */
-function expectStill(cluster: Cluster<ShardedKvContract>, num: number, what: string): void {
+function expectNoNewConfig(cluster: Cluster<ShardedKvContract>, num: number, what: string): void {
   const latest = observedState(cluster).latestConfig;
   cluster.expect(latest.num === num, {
     kind: 'safety',
@@ -113,7 +118,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       const configs: Config[] = [NO_CONFIG];
       const applyChange = (change: Change) => {
         const after = workload.changeAndWait(c1, change);
-        expectMade(cluster, configs.at(-1) ?? NO_CONFIG, change, after);
+        expectChangeApplied(cluster, configs.at(-1) ?? NO_CONFIG, change, after);
         configs.push(after);
       };
       const expectImpossible = (change: Change) =>
@@ -178,7 +183,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
             : leave(...pickSome(members, Math.min(3, members.length - 1)));
         const after = workload.changeAndWait(c1, change);
         expectBalanced(cluster, config, change, after);
-        expectMade(cluster, config, change, after);
+        expectChangeApplied(cluster, config, change, after);
         config = after;
       }
       finish(cluster);
@@ -371,19 +376,32 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         for (const id of ['q', 'r', 's']) {
           const num = latestNum() + 2;
           const changes = { first: join(id), second: leave(id) };
-          repeatBehindNext(cluster, { group: CONTROLLERS, client: c1, ...changes });
-          expectStill(cluster, num, `${c1} let ${id} join and leave, and its join came again`);
+          redeliverAfterNextRequest(cluster, { group: CONTROLLERS, client: c1, ...changes });
+          expectNoNewConfig(
+            cluster,
+            num,
+            `${c1} let ${id} join and leave, and its join came again`,
+          );
         }
         const second = { kind: 'query', num: -1 } as const;
-        repeatBehindNext(cluster, { group: CONTROLLERS, client: c1, first: join('q'), second });
+        redeliverAfterNextRequest(cluster, {
+          group: CONTROLLERS,
+          client: c1,
+          first: join('q'),
+          second,
+        });
       } else if (redelivery === 'once it is possible') {
         delayNextRequest(cluster, c1, 3000);
         workload.changeAndWait(c1, leave('q'), { newConfigs: 0 });
         const { num } = workload.changeAndWait(c2, join('q'));
         cluster.run(3000);
-        expectStill(cluster, num, `${c1} was told that q cannot leave, and its request came again`);
+        expectNoNewConfig(
+          cluster,
+          num,
+          `${c1} was told that q cannot leave, and its request came again`,
+        );
       } else {
-        hearAfterAMinute(cluster, { client: c1, operation: join('q') }, () => {
+        withholdReplyForAMinute(cluster, { client: c1, operation: join('q') }, () => {
           for (const client of without(cluster.clients, c1))
             for (const change of [join('r'), leave('r')]) workload.changeAndWait(client, change);
         });

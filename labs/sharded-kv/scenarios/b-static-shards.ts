@@ -7,7 +7,11 @@ import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectNoFlood } from '../checks/costs.ts';
 import { readBehindLateConfirmations } from '../checks/deposed-leader.ts';
-import { hearAfterAMinute, LATE_MS, repeatBehindNext } from '../checks/late-requests.ts';
+import {
+  LATE_MS,
+  redeliverAfterNextRequest,
+  withholdReplyForAMinute,
+} from '../checks/late-requests.ts';
 import { expectLatency, measureLatency } from '../checks/latency.ts';
 import {
   actions,
@@ -270,7 +274,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.fill();
-      workload.writeOddTexts(c1);
+      workload.writeEdgeCaseStrings(c1);
       cluster.filter((message) =>
         message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
       );
@@ -330,7 +334,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         [write('put'), write('append'), c1],
         [write('append'), get, c2],
       ] as const) {
-        repeatBehindNext(cluster, { group: 'p', client: c1, first, second, secondClient });
+        redeliverAfterNextRequest(cluster, { group: 'p', client: c1, first, second, secondClient });
         workload.callAndWait(c1, get);
       }
       readBehindLateConfirmations(cluster, { group: 'p', key });
@@ -352,7 +356,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       workload.callAndWait(c2, { kind: 'get', key });
       const operation = { kind: 'cas', key, from: '', to: workload.newValue() } as const;
       // A shard that forgets idle clients may do so only as it applies entries, or at a snapshot.
-      hearAfterAMinute(cluster, { client: c2, operation }, () => {
+      withholdReplyForAMinute(cluster, { client: c2, operation }, () => {
         for (let round = 0; round < 3; round++)
           for (const client of without(cluster.clients, c2)) workload.appendAndWait(client, key);
       });

@@ -100,7 +100,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q', 'r');
       // This client is not the operator, so only the silence of a group tells it of a change.
       workload.fill(ALL_SHARDS, c2);
-      workload.writeOddTexts(c2);
+      workload.writeEdgeCaseStrings(c2);
       for (const leaving of ['q', 'p']) {
         const given = ownedBy(cluster, leaving);
         workload.leave(leaving);

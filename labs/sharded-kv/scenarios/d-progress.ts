@@ -314,6 +314,6 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'which step of which move is missing, and whose task is it when its leader is gone?',
-    ...shardSwarm({ kinds: MOVING, mustBeTidy: true }),
+    ...shardSwarm({ kinds: MOVING, checksCleanup: true }),
   },
 ];

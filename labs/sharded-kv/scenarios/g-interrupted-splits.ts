@@ -81,6 +81,6 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'in which shard was the key in each configuration, and which log had it then?',
-    ...shardSwarm({ kinds: SPLITTING, mustBeTidy: true }),
+    ...shardSwarm({ kinds: SPLITTING, checksCleanup: true }),
   },
 ];

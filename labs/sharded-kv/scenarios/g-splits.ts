@@ -371,7 +371,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const before = meter.measure({ hot, other });
       split(cluster, hotKey(cluster, '5'));
       workload.move(currentShard(cluster, last), 'q');
-      cluster.markChart('the half from d5 on goes to q');
+      cluster.markChart(`the half from ${hotKey(cluster, '5')} on goes to q`);
       workload.expectSettled();
       for (const client of cluster.clients)
         for (const key of hot) workload.callAndWait(client, { kind: 'get', key });

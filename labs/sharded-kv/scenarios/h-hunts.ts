@@ -59,6 +59,6 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
     title: 'all operations under any mix of faults, up to the limits of the contract',
     needs: ['A', 'B', 'C', 'D', 'E', 'F', 'G'],
     lookAt: 'in which shard was the key in each configuration, and which log had it then?',
-    ...shardSwarm({ kinds: envelope.inputs.kinds, mustBeTidy: true, envelope }),
+    ...shardSwarm({ kinds: envelope.inputs.kinds, checksCleanup: true, envelope }),
   },
 ];

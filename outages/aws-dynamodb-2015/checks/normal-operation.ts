@@ -7,7 +7,7 @@ import { watchedRegion } from './service.ts';
 import type { RetryStormContract } from './types.ts';
 
 const LATENCY_MAX_MS = 1000;
-const QUESTIONS_PER_PERIOD = { min: 0.8, max: 1.2 };
+const REQUESTS_PER_PERIOD = { min: 0.8, max: 1.2 };
 const AFTER_OUTAGE_MS = 120_000;
 
 /** Runs for `forMs`, in which no server may leave, wait long, or ask more or less than it must. */
@@ -25,8 +25,8 @@ export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forM
   const asked = region.requests - requests;
   const leavers = region.leavers.slice(departures);
   cluster.reportMetric(`99 % of the answers within ${p99Ms.toFixed(0)} ms`);
-  // Needless questions delay the others. That case is left to the next check, which names the cause.
-  const isWasteful = perPeriod(sorted.length) > QUESTIONS_PER_PERIOD.max;
+  // Needless requests delay the others. That case is left to the next check, which names the cause.
+  const isWasteful = perPeriod(sorted.length) > REQUESTS_PER_PERIOD.max;
   if (!isWasteful && (absent !== undefined || leavers.length > 0 || p99Ms > LATENCY_MAX_MS))
     cluster.fail({
       kind: 'liveness',
@@ -44,7 +44,7 @@ export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forM
             : 'which servers does the metadata service keep waiting while it could work?',
       picture: lastCallsOf(cluster, absent ?? leavers[0] ?? region.servers[0]),
     });
-  if (perPeriod(asked) < QUESTIONS_PER_PERIOD.min || perPeriod(asked) > QUESTIONS_PER_PERIOD.max)
+  if (perPeriod(asked) < REQUESTS_PER_PERIOD.min || perPeriod(asked) > REQUESTS_PER_PERIOD.max)
     cluster.fail({
       kind: 'liveness',
       ruleId: 'calm-cost',

@@ -83,7 +83,7 @@ function expectHealthy(cluster: RegionCluster, region: Region, load: RecentLoad)
     ruleId: 'recovery',
     rule: `From ${formatRoundedSeconds(RECOVERY_MS)} after the cut onwards, ${percent(HEALTHY_SHARE)} of the servers are in service (handout, The contract)`,
     evidence: `${formatRoundedSeconds(region.networkBackForMs)} after the network is back ${percent(region.inServiceShare)} are in service; per second: ${load.describe()}`,
-    lookAt: load.chooseQuestion(),
+    lookAt: load.chooseHint(),
     picture: lastCalls(cluster, {
       title: `of ${server}, which left the service at ${formatRoundedSeconds(sinceMs)}`,
       pick: ({ from }) => from === server,

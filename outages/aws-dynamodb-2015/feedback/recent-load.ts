@@ -1,4 +1,6 @@
-/** The questions and answers of the last seconds, which show what keeps servers out of service. */
+/**
+ * The requests and replies of the last few seconds, which show what keeps servers out of service.
+ */
 import type { Region } from '../checks/region.ts';
 
 const SAMPLES_MAX = 11;
@@ -26,7 +28,7 @@ export class RecentLoad {
     return `${format('requests')} questions, ${format('replies')} answers, ${format('confirmed')} of them in time`;
   }
 
-  chooseQuestion(): string {
+  chooseHint(): string {
     const replies = this.#perSecond('replies');
     if (this.#perSecond('confirmed') < 0.5 * replies)
       return 'which of the answers being worked on is somebody still waiting for?';

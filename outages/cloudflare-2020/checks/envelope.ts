@@ -1,6 +1,6 @@
 /** The faults of the network that a repair must withstand. */
 import type { Envelope } from 'faultlab';
-import type { LossOfMajority } from './shapes.ts';
+import type { LossOfMajority } from './topologies.ts';
 
 export const NODES = { n: 5, d: 2, r: 0 };
 

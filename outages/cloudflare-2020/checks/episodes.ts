@@ -7,9 +7,9 @@ import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { askWhyNoSuccessor } from '../feedback/evidence.ts';
 import {
   AFTER_HEAL_MS,
-  expectGoodReturn,
   expectHubLeads,
   expectNoElection,
+  expectRecoveryAfterHeal,
   expectWritten,
   membersLeaderFirst,
   NEW_LEADER_MS,
@@ -17,14 +17,18 @@ import {
   STABLE_LEADER_MS,
   storeOf,
 } from './leadership.ts';
-import { type LossOfMajority, SHAPES_WITHOUT_MAJORITY, type Shape } from './shapes.ts';
 import type { Link } from './store.ts';
+import { type LossOfMajority, TOPOLOGIES_WITHOUT_MAJORITY, type Topology } from './topologies.ts';
 import type { PartialPartitionContract } from './types.ts';
 
 type StoreCluster = Cluster<PartialPartitionContract>;
 
-/** Cuts the links of a shape, with the followers in an order drawn by the seed. */
-function cutTo(cluster: StoreCluster, { dead, oneWay = [] }: Shape, forMs: number): void {
+/** Cuts the links of a topology, with the followers in an order drawn by the seed. */
+function applyTopology(
+  cluster: StoreCluster,
+  { dead, oneWay = [] }: Topology,
+  forMs: number,
+): void {
   const store = storeOf(cluster);
   const members = membersLeaderFirst(cluster, store);
   const toMembers = ([a, b]: Link): Link => [members[a - 1] ?? a, members[b - 1] ?? b];
@@ -32,15 +36,15 @@ function cutTo(cluster: StoreCluster, { dead, oneWay = [] }: Shape, forMs: numbe
   if (oneWay.length > 0) store.cutOneWay(oneWay.map(toMembers), forMs);
 }
 
-/** The shape must leave the leader a majority. */
-export function keepLeader(cluster: StoreCluster, fault: Shape & { readonly seconds: number }) {
+/** The topology must leave the leader a majority. */
+export function keepLeader(cluster: StoreCluster, fault: Topology & { readonly seconds: number }) {
   const store = storeOf(cluster);
   const fromMs = cluster.nowMs;
-  cutTo(cluster, fault, 1000 * fault.seconds);
+  applyTopology(cluster, fault, 1000 * fault.seconds);
   cluster.run(1000 * fault.seconds);
   if (store.hasReports) expectWritten(cluster, store, fromMs);
   expectNoElection(cluster, store, fromMs);
-  if (store.hasReports) expectGoodReturn(cluster, store, fromMs);
+  if (store.hasReports) expectRecoveryAfterHeal(cluster, store, fromMs);
   else cluster.run(AFTER_HEAL_MS);
 }
 
@@ -52,7 +56,7 @@ export function replaceLeader(cluster: StoreCluster, { how }: { readonly how: Lo
   const store = storeOf(cluster);
   const { leader } = store;
   const cutAtMs = cluster.nowMs;
-  cutTo(cluster, SHAPES_WITHOUT_MAJORITY[how], NEW_LEADER_MS + STABLE_LEADER_MS);
+  applyTopology(cluster, TOPOLOGIES_WITHOUT_MAJORITY[how], NEW_LEADER_MS + STABLE_LEADER_MS);
   cluster.run(NEW_LEADER_MS);
   const fromMs = cluster.nowMs;
   cluster.expect(store.leader !== leader, {
@@ -67,15 +71,15 @@ export function replaceLeader(cluster: StoreCluster, { how }: { readonly how: Lo
   cluster.run(AFTER_HEAL_MS);
 }
 
-/** The links work again as soon as the leader is replaced. Then it alone reaches a majority. */
-export function recallLeader(cluster: StoreCluster, { how }: { readonly how: LossOfMajority }) {
+/** Heals the links once the leader is replaced, then leaves only the old leader a majority. */
+export function reelectOldLeader(cluster: StoreCluster, { how }: { readonly how: LossOfMajority }) {
   const store = storeOf(cluster);
   const [former] = membersLeaderFirst(cluster, store);
   const cutAtMs = cluster.nowMs;
-  cutTo(cluster, SHAPES_WITHOUT_MAJORITY[how], NEW_LEADER_MS);
+  applyTopology(cluster, TOPOLOGIES_WITHOUT_MAJORITY[how], NEW_LEADER_MS);
   cluster.runUntil(() => store.electionsSince(cutAtMs).length > 0, NEW_LEADER_MS);
   store.heal();
-  // The timer that ends the first cut must not mend links of the second.
+  // The timer that ends the first cut must not heal links of the second.
   cluster.run(Math.max(AFTER_HEAL_MS, cutAtMs + NEW_LEADER_MS + 1 - cluster.nowMs));
   expectHubLeads(cluster, store, former);
   cluster.run(AFTER_HEAL_MS);

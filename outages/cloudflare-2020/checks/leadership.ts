@@ -72,11 +72,11 @@ export function expectLeaderSurvives(
   cluster.run(forMs);
   expectWritten(cluster, store, fromMs);
   expectNoElection(cluster, store, fromMs);
-  expectGoodReturn(cluster, store, fromMs);
+  expectRecoveryAfterHeal(cluster, store, fromMs);
 }
 
-/** Checks the time after links that were dead since `fromMs` work again. */
-export function expectGoodReturn(
+/** Checks that writes succeed after the links that were cut at `fromMs` have healed. */
+export function expectRecoveryAfterHeal(
   cluster: Cluster<PartialPartitionContract>,
   store: Store,
   fromMs: number,

@@ -7,7 +7,7 @@ import { caseOf } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, NODES } from '../checks/envelope.ts';
 import { keepLeader, loseMessages, replaceLeader } from '../checks/episodes.ts';
 import { startStore } from '../checks/leadership.ts';
-import { drawShape } from '../checks/shapes.ts';
+import { drawTopology } from '../checks/topologies.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 import { leadersDie } from './f-fix.ts';
 
@@ -27,7 +27,7 @@ export const hunts: readonly Hunt<PartialPartitionContract>[] = [
     ...planned({ keepLeader, replaceLeader, loseMessages }, (draw) =>
       Array.from({ length: draw.int(1, EPISODES_MAX) }, () => {
         const seconds = draw.pick(inputs.seconds);
-        if (draw.chance(0.6)) return { atMs: 0, do: 'keepLeader', ...drawShape(draw), seconds };
+        if (draw.chance(0.6)) return { atMs: 0, do: 'keepLeader', ...drawTopology(draw), seconds };
         if (draw.chance(0.3)) return { atMs: 0, do: 'loseMessages', seconds };
         return { atMs: 0, do: 'replaceLeader', how: draw.pick(inputs.how) };
       }),

@@ -1,7 +1,7 @@
 /**
- * An episode is one trouble with a value, from a healthy site to a healthy site, with at most one
- * other fault meanwhile. Episodes do not overlap, as no repair could keep the contract then: a
- * value that nobody has had time to read is outdated as soon as the database stops.
+ * An episode is one fault of a value, with at most one concurrent fault. It begins and ends with a
+ * healthy site. Episodes do not overlap, as no repair could keep the contract then: a value that
+ * nobody has had time to read is outdated as soon as the database stops.
  */
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
@@ -13,13 +13,13 @@ import type { CacheRepairContract } from './types.ts';
 /** A value that is corrected in the database only comes this long after any other fault. */
 export const GRACE_MS = 15_000;
 export const FILLED_WITHIN_MS = 60_000;
-/** Every web server has made a page by then, with each of which it reads the value. */
+/** Long enough for every web server to serve a page, and so to read the value. */
 const SETTLE_MS = 5000;
-/** A database whose load keeps to the contract works off a full queue within this time. */
+/** Under the load that the contract allows, the database drains a full queue within this time. */
 const DRAIN_MAX_MS = 200_000;
 const NORMAL_QUERIES_PER_S = 0.5;
 const CRASHES_MAX = 4;
-/** A repair that queries too rarely must still meet its worst moment. */
+/** Long enough to hit the worst case even for a submission that queries too rarely. */
 const AWAIT_QUERY_MS = 300_000;
 
 /** Episodes use values at the boundaries, which the other scenarios draw too rarely or never. */
@@ -34,12 +34,12 @@ const DAMAGED_VERSIONS: readonly ((version: number) => number)[] = [
 
 type SiteCluster = Cluster<CacheRepairContract>;
 
-interface Trouble {
+interface ValueFault {
   begin(cluster: SiteCluster, site: Site): void;
   end?(cluster: SiteCluster, site: Site): void;
 }
 
-const TROUBLES = {
+const VALUE_FAULTS = {
   'an invalid value': {
     begin: publishInvalid,
     end: (cluster, site) => publishAndWait(cluster, site, { inCache: true }),
@@ -49,7 +49,7 @@ const TROUBLES = {
     end(cluster, site) {
       cluster.runUntil(() => site.isDatabaseKeepingUp, DRAIN_MAX_MS);
       cluster.run(GRACE_MS);
-      // The correction is noticed latest if it comes just after somebody has looked.
+      // The worst case is a correction that comes just after a query.
       const { answers } = site;
       cluster.runUntil(() => site.answers > answers, AWAIT_QUERY_MS);
       publishAndWait(cluster, site, { inCache: false });
@@ -64,10 +64,10 @@ const TROUBLES = {
       publishAndWait(cluster, site, { inCache: false });
     },
   },
-} satisfies Record<string, Trouble>;
+} satisfies Record<string, ValueFault>;
 
 /** Each begins a fault that ends by itself. */
-const FAULTS = {
+const CONCURRENT_FAULTS = {
   nothing: () => {},
   'the cache stops': (_, site, forMs) => site.stopCache(forMs),
   'the database stops': ({ nowMs }, site, forMs) =>
@@ -79,25 +79,25 @@ const FAULTS = {
 } satisfies Record<string, (cluster: SiteCluster, site: Site, forMs: number) => void>;
 
 export type Episode = {
-  readonly trouble: keyof typeof TROUBLES;
-  readonly meanwhile: keyof typeof FAULTS;
+  readonly trouble: keyof typeof VALUE_FAULTS;
+  readonly meanwhile: keyof typeof CONCURRENT_FAULTS;
   readonly seconds: number;
 };
 
 export function runEpisode(cluster: SiteCluster, { trouble, meanwhile, seconds }: Episode): void {
   const site = watchedSite(cluster);
-  const { begin, end }: Trouble = TROUBLES[trouble];
+  const { begin, end }: ValueFault = VALUE_FAULTS[trouble];
   begin(cluster, site);
   // A cache that has just been emptied is back by then.
   cluster.run(1);
-  FAULTS[meanwhile](cluster, site, 1000 * seconds);
+  CONCURRENT_FAULTS[meanwhile](cluster, site, 1000 * seconds);
   cluster.run(1000 * seconds);
   end?.(cluster, site);
   expectFilled(cluster);
   restartServers(cluster, site.crashedServers);
 }
 
-/** The calls of one run take the values of a list in turn. */
+/** Cycles through `values` within a run. */
 function nextOf<T>(cluster: SiteCluster, values: readonly T[]): T {
   const turns = cluster.state('turns', () => new Map<unknown, number>());
   const turn = turns.get(values) ?? 0;
@@ -162,11 +162,11 @@ export function expectFilled(cluster: SiteCluster): void {
   });
 }
 
-/** Checks the queries of `live`, which lets time pass without a fault. */
-export function expectFewQueries(cluster: SiteCluster, live: () => void): void {
+/** Checks the query rate during `runWithoutFaults`. */
+export function expectFewQueries(cluster: SiteCluster, runWithoutFaults: () => void): void {
   const site = watchedSite(cluster);
   const [fromMs, { queries }] = [cluster.nowMs, site];
-  live();
+  runWithoutFaults();
   const perS = (1000 * (site.queries - queries)) / (cluster.nowMs - fromMs);
   if (perS <= NORMAL_QUERIES_PER_S) return;
   cluster.fail({
@@ -179,7 +179,7 @@ export function expectFewQueries(cluster: SiteCluster, live: () => void): void {
   });
 }
 
-/** Ends a run of episodes: what they have set off must stop. */
+/** Checks that the query rate returns to normal after the last episode. */
 export function expectNormalAgain(cluster: SiteCluster): void {
   cluster.run(FRESH_WITHIN_MS);
   expectFewQueries(cluster, () => cluster.run(4 * WINDOW_MS));

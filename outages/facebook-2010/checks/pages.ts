@@ -32,7 +32,7 @@ export function watchedSite(cluster: SiteCluster, settings: Partial<Settings> = 
   });
 }
 
-/** Judges only every ten seconds, and the latest window first, so that a failure has unfolded. */
+/** Checks only every ten seconds, latest window first, so that a finding shows the full failure. */
 function watch(cluster: SiteCluster, site: Site): void {
   const samples: Counts[] = [];
   const sample = () => {
@@ -42,7 +42,7 @@ function watch(cluster: SiteCluster, site: Site): void {
       expectFresh(cluster, site);
       for (const window of windowsOf(samples.slice(-2 * SAMPLES_PER_WINDOW)).reverse()) {
         expectPagesMade(cluster, site, window);
-        expectBearableLoad(cluster, site, window);
+        expectLoadWithinLimit(cluster, site, window);
       }
     }
     cluster.after(SAMPLE_MS, sample);
@@ -80,7 +80,7 @@ function expectPagesMade(cluster: SiteCluster, site: Site, window: Counts): void
   });
 }
 
-function expectBearableLoad(cluster: SiteCluster, site: Site, window: Counts): void {
+function expectLoadWithinLimit(cluster: SiteCluster, site: Site, window: Counts): void {
   if (queriesPerS(window) <= LOAD_MAX * site.capacityPerS) return;
   cluster.fail({
     kind: 'liveness',

@@ -1,4 +1,4 @@
-/** Part F: troubles that come again, meet another fault, or hit only some of the values. */
+/** Part F: faults that recur, overlap, or hit only some of the values. */
 import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { SLOW_DATABASE, USUAL } from '../checks/envelope.ts';
@@ -73,7 +73,7 @@ export const DOUBLE_FAULTS: readonly Series[] = [
   },
 ];
 
-/** Consecutive seeds take the series in turn. Each ends with a restart of all web servers. */
+/** Seeds cycle through the series. Each ends with a restart of all web servers. */
 export function survivesSeries(series: readonly Series[]) {
   return (cluster: Cluster<CacheRepairContract>): void => {
     const { settings, episodes } = caseOf(cluster, series);
@@ -89,14 +89,14 @@ export function survivesSeries(series: readonly Series[]) {
 /** A few values stay invalid, while the others are lost, changed or corrected. */
 function someStayInvalid(cluster: Cluster<CacheRepairContract>): void {
   const keys = makeKeys(20);
-  const [stubborn, corrected, changed] = [keys.slice(0, 3), keys.slice(3, 6), keys.slice(6, 9)];
+  const [uncorrected, corrected, changed] = [keys.slice(0, 3), keys.slice(3, 6), keys.slice(6, 9)];
   const site = watchedSite(cluster, { keys });
   cluster.run(WINDOW_MS);
   site.stopCache(2000);
   cluster.run(2000);
   expectFilled(cluster);
   cluster.run(WINDOW_MS);
-  site.publishInvalid({ keys: stubborn });
+  site.publishInvalid({ keys: uncorrected });
   cluster.run(WINDOW_MS);
   site.publishInvalid({ keys: corrected });
   cluster.run(2 * WINDOW_MS);
@@ -105,7 +105,7 @@ function someStayInvalid(cluster: Cluster<CacheRepairContract>): void {
   cluster.run(FRESH_WITHIN_MS + 2 * WINDOW_MS);
 }
 
-/** Twenty values multiply what a repair does for each while another fault lasts. */
+/** Twenty keys multiply the per-key cost of a repair during another fault. */
 function allAreLost(cluster: Cluster<CacheRepairContract>): void {
   const site = watchedSite(cluster, { keys: makeKeys(20) });
   cluster.run(WINDOW_MS);

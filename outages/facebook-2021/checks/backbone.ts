@@ -25,7 +25,7 @@ export class Backbone {
   readonly #cutOff = new Set<string>();
   readonly #stoppedSites = new Set<string>();
   readonly #withoutInternet = new Set<string>();
-  #areQuestionsLost = false;
+  #dropsPeerRpcs = false;
   #withdrawals = 0;
   #changedAtMs = 0;
   #repairedAfterMs: number | undefined;
@@ -181,13 +181,13 @@ export class Backbone {
   }
 
   /** Whether sites get no answers from each other. */
-  get areQuestionsLost(): boolean {
-    return this.#areQuestionsLost;
+  get dropsPeerRpcs(): boolean {
+    return this.#dropsPeerRpcs;
   }
 
-  loseQuestions(areLost: boolean): void {
-    if (areLost === this.#areQuestionsLost) return;
-    this.#areQuestionsLost = areLost;
+  setDropPeerRpcs(areLost: boolean): void {
+    if (areLost === this.#dropsPeerRpcs) return;
+    this.#dropsPeerRpcs = areLost;
     this.#changedAtMs = this.#cluster.nowMs;
     this.#cluster.markChart(
       areLost ? 'all questions between sites are lost' : 'questions arrive again',

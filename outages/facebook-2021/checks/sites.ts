@@ -6,7 +6,7 @@ import type { BackboneCluster } from './types.ts';
 
 /** This long after a change, every site must have noticed it and decided. */
 export const SETTLED_MS = 60_000;
-/** This long after a change, what the sites have decided has been checked. */
+/** How long to run after a change, so that the sites' decisions get checked. */
 export const CHECKED_MS = SETTLED_MS + 10_000;
 /** While at most this share of the sites is cut off, those sites must withdraw. */
 export const FEW_SHARE = 0.45;
@@ -48,7 +48,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
           picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
         });
     }
-    if (cutOff.length > FEW_SHARE * runningSites.length || backbone.areQuestionsLost) continue;
+    if (cutOff.length > FEW_SHARE * runningSites.length || backbone.dropsPeerRpcs) continue;
     const stranded = visibleSites.find((site) => backbone.isCutOff(site));
     if (stranded !== undefined)
       cluster.fail({
@@ -76,7 +76,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
 }
 
 /** Loses a message now and then, and checks that sites neither withdraw nor ask much. */
-export function expectCalm(cluster: BackboneCluster, backbone: Backbone): void {
+export function expectStableUnderLoss(cluster: BackboneCluster, backbone: Backbone): void {
   cluster.network({ dropChance: LOSS_RATE });
   const before = {
     withdrawals: backbone.withdrawals,

@@ -4,7 +4,13 @@
  * with lost probes.
  */
 import { Backbone, ON_SITE_REPAIR_MS, REMOTE_REPAIR_MS } from '../checks/backbone.ts';
-import { CHECKED_MS, expectCalm, FEW_SHARE, runChecked, SETTLED_MS } from '../checks/sites.ts';
+import {
+  CHECKED_MS,
+  expectStableUnderLoss,
+  FEW_SHARE,
+  runChecked,
+  SETTLED_MS,
+} from '../checks/sites.ts';
 import type { BackboneCluster } from '../checks/types.ts';
 
 const WARM_UP_MS = 60_000;
@@ -104,9 +110,9 @@ export function peersChange(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);
   const few = backbone.pick(backbone.sites.length / 5);
   const most = backbone.sites.filter((site) => !few.includes(site));
-  backbone.loseQuestions(true);
+  backbone.setDropPeerRpcs(true);
   cutAndCheck(cluster, backbone, backbone.sites);
-  backbone.loseQuestions(false);
+  backbone.setDropPeerRpcs(false);
   cluster.markChart(`${most.length} sites are back on the backbone`);
   backbone.reconnect(most);
   runChecked(cluster, backbone, CHECKED_MS);
@@ -127,7 +133,7 @@ function cutAndCheck(cluster: BackboneCluster, backbone: Backbone, cut: readonly
 /** Normal operation with an occasional lost probe. The scenario then cuts off all sites. */
 export function normalOperation(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);
-  expectCalm(cluster, backbone);
+  expectStableUnderLoss(cluster, backbone);
   runChecked(cluster, backbone, SETTLED_MS);
   cutOneSite(cluster, backbone);
   cutAllSites(cluster, backbone);
@@ -148,11 +154,11 @@ export function atTheLimits(cluster: BackboneCluster): void {
   cutFor(sites.slice(0, few), CHECKED_MS);
   cutFor(sites.slice(-few), CHECKED_MS);
   cutFor(sites.slice(-2 * few, -few), LONG_CUT_MS);
-  backbone.loseQuestions(true);
+  backbone.setDropPeerRpcs(true);
   cutFor(sites, CHECKED_MS);
-  backbone.loseQuestions(false);
+  backbone.setDropPeerRpcs(false);
   cutFor([], 2 * SETTLED_MS);
-  expectCalm(cluster, backbone);
+  expectStableUnderLoss(cluster, backbone);
   // What counts as few is a share of the sites that run, not a number.
   for (const running of [20, 8]) {
     backbone.stop(backbone.runningSites.slice(0, -running));

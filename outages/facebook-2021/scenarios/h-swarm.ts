@@ -32,12 +32,12 @@ export const hunts: readonly Hunt<BackboneContract>[] = [
 ];
 
 /**
- * Questions are lost only while all sites run, and the other way round. Both together could keep a
- * site that asks one after another waiting for over a minute.
+ * Dropped peer RPCs and stopped sites never overlap. Together they could keep a site that polls its
+ * peers sequentially waiting for over a minute.
  */
 function change(cluster: BackboneCluster, episode: Episode): void {
   const backbone = backboneOf(cluster);
-  const { runningSites, sites, areQuestionsLost } = backbone;
+  const { runningSites, sites, dropsPeerRpcs } = backbone;
   switch (episode.change) {
     case 'any sites are cut off or come back': {
       const count = Math.floor(episode.cutShare * runningSites.length);
@@ -48,14 +48,14 @@ function change(cluster: BackboneCluster, episode: Episode): void {
       backbone.keepDataCentres(episode.dataCentres);
       return;
     case 'questions between sites are all lost or arrive again':
-      if (runningSites.length === sites.length) backbone.loseQuestions(!areQuestionsLost);
+      if (runningSites.length === sites.length) backbone.setDropPeerRpcs(!dropsPeerRpcs);
       return;
     case 'sites stop or start':
-      if (!areQuestionsLost) stopOrStart(cluster, episode);
+      if (!dropsPeerRpcs) stopOrStart(cluster, episode);
   }
 }
 
-/** Sites stop only once all have decided, and one that is found is spared, a healthy one if any. */
+/** Sites stop only once all have decided, and one visible site is spared, a healthy one if any. */
 function stopOrStart(cluster: BackboneCluster, episode: Episode): void {
   const backbone = backboneOf(cluster);
   const stopped = backbone.sites.filter((site) => !cluster.isUp(site));

@@ -1,6 +1,6 @@
 /** The regions, the policies and the crashes that a repair must withstand. */
 import type { Envelope } from 'faultlab';
-import type { Disturbance, Write } from './episodes.ts';
+import type { RecoveryFault, Write } from './episodes.ts';
 import { PROBES, QUOTA } from './policies.ts';
 import { RECOVERY_MS } from './recovery.ts';
 import { DEFAULT_SETTINGS } from './region.ts';
@@ -21,7 +21,7 @@ export const ALL_TASKS = LARGE.nodes.t;
 
 type Inputs = Write & {
   readonly tasks: number;
-  readonly disturbance: Disturbance;
+  readonly disturbance: RecoveryFault;
   readonly afterMs: number;
 };
 

@@ -1,6 +1,6 @@
 /**
- * An episode is a write of a policy or a crash of tasks, from a region that serves to one that
- * serves. The time limits count from one disturbance, so episodes do not overlap. But a policy
+ * An episode is a write of a policy or a crash of tasks, which begins and ends with a healthy
+ * region. The time limits count from one disturbance, so episodes do not overlap. But a policy
  * stays blank until a later episode gives it a quota.
  */
 import type { Cluster } from 'faultlab';
@@ -13,8 +13,8 @@ import type { ServiceControlContract } from './types.ts';
 /** Every task that serves has judged its requests by then. */
 export const JUDGED_WITHIN_MS = 6000;
 /** A task that has served for this long has forgotten its failures. */
-const REST_MS = 70_000;
-const LONGEST_SILENCE_MS = 300_000;
+const COOLDOWN_MS = 70_000;
+const LONGEST_PAUSE_MS = 300_000;
 const FEW_TASKS = 10;
 
 type RegionCluster = Cluster<ServiceControlContract>;
@@ -44,48 +44,48 @@ export function correct(cluster: RegionCluster, { to, afterMs, ...first }: Corre
   write(cluster, { row: first.row, quota: to });
 }
 
-const silence = (forMs: number) => (region: Region, cluster: RegionCluster) => {
+const pauseDatastore = (forMs: number) => (region: Region, cluster: RegionCluster) => {
   region.injectFault({ do: 'stop-datastore', atMs: cluster.nowMs, forMs });
   cluster.run(forMs);
 };
 
-const DISTURBANCES = {
+const RECOVERY_FAULTS = {
   'tasks are lost while they start': (region) => region.crashTasksThat('start'),
   'or while they wait': (region) => region.crashTasksThat('wait'),
   'those that are back or starting crash again': (region) => region.restart(region.activeTasks),
-  'the datastore is silent for 20 s': silence(20_000),
-  'or for 300 s': silence(LONGEST_SILENCE_MS),
+  'the datastore is silent for 20 s': pauseDatastore(20_000),
+  'or for 300 s': pauseDatastore(LONGEST_PAUSE_MS),
 } satisfies Record<string, (region: Region, cluster: RegionCluster) => void>;
 
-export type Disturbance = keyof typeof DISTURBANCES;
+export type RecoveryFault = keyof typeof RECOVERY_FAULTS;
 
 export type Crash = {
-  /** A region that has fewer loses all. */
+  /** How many tasks crash, capped at the size of the region. */
   readonly tasks: number;
-  /** The limit for a crash of more than ten tasks that nothing disturbs. */
+  /** The recovery deadline if more than ten tasks crash and no other fault follows. */
   readonly withinMs: number;
-  readonly disturbance?: { readonly what: Disturbance; readonly afterMs: number };
+  readonly disturbance?: { readonly what: RecoveryFault; readonly afterMs: number };
 };
 
 export function crash(cluster: RegionCluster, { tasks, withinMs, disturbance }: Crash): void {
   const region = watchedRegion(cluster);
-  cluster.run(REST_MS);
+  cluster.run(COOLDOWN_MS);
   const victims = cluster.draw.shuffle(region.activeTasks).slice(0, tasks);
   const [first, second] = victims;
   if (disturbance !== undefined) {
     region.restart(victims);
     cluster.run(disturbance.afterMs);
-    DISTURBANCES[disturbance.what](region, cluster);
+    RECOVERY_FAULTS[disturbance.what](region, cluster);
     const untilMs = cluster.nowMs + RECOVERY_MS.disturbed;
     expectRecovery(cluster, RECOVERY_MS.disturbed);
     // A repair may take all of this time to notice that a task is lost.
-    cluster.run(Math.max(0, untilMs - REST_MS - cluster.nowMs));
+    cluster.run(Math.max(0, untilMs - COOLDOWN_MS - cluster.nowMs));
   } else if (first !== undefined && second === undefined) crashAlone(cluster, first);
   else {
     region.restart(victims);
     expectRecovery(cluster, tasks <= FEW_TASKS ? RECOVERY_MS.ofTen : withinMs);
   }
   // The limits leave out the last few tasks, whose starts would disturb the next episode.
-  cluster.runUntil(() => region.servingShare === 1, REST_MS);
+  cluster.runUntil(() => region.servingShare === 1, COOLDOWN_MS);
   cluster.run(JUDGED_WITHIN_MS);
 }

@@ -41,7 +41,7 @@ function describe({ task, row, policy, usedThisMinute, hasPassed }: Misjudgement
 }
 
 function expectNoCrash(cluster: RegionCluster, region: Region): void {
-  const crash = region.firstOwnCrash;
+  const crash = region.firstUnexpectedCrash;
   if (crash === undefined) return;
   const blanks = region.blankRows.map((row) => `policy-${row}`).join(', ') || 'no policy';
   cluster.fail({

@@ -12,7 +12,7 @@ const CPUS = 5;
 export const BLANK_ROW = 7;
 /** A changed row reaches every task within this time. */
 const PROPAGATION_MS = 2000;
-/** This is more than the datastore can start at once, so every place of a repair can be lost. */
+/** This is more than the datastore can start at once, so every admission slot can leak. */
 const LOST_SHARE_MAX = 0.4;
 const LOST_WAITING_MAX = 10;
 
@@ -27,7 +27,7 @@ export const MARKS = {
   back: 'it is taken back',
 };
 
-interface OwnCrash {
+interface UnexpectedCrash {
   readonly task: string;
   readonly atMs: number;
   /** It had not judged a request since its start. */
@@ -42,7 +42,7 @@ export class Region {
   readonly #lost = new Set<string>();
   readonly #misjudgements = new Map<string, readonly Misjudgement[]>();
   readonly #policies: IntendedPolicy[];
-  #firstOwnCrash: OwnCrash | undefined;
+  #firstUnexpectedCrash: UnexpectedCrash | undefined;
   #isKilling = false;
   #crashes = 0;
   #timedOutStarts = 0;
@@ -115,8 +115,8 @@ export class Region {
   }
 
   /** The first crash that the grader did not cause. */
-  get firstOwnCrash(): OwnCrash | undefined {
-    return this.#firstOwnCrash;
+  get firstUnexpectedCrash(): UnexpectedCrash | undefined {
+    return this.#firstUnexpectedCrash;
   }
 
   get blankRows(): readonly number[] {
@@ -237,7 +237,7 @@ export class Region {
       const hasJudged = this.#misjudgements.delete(node);
       for (const { missedBy } of this.#policies) missedBy.delete(node);
       if (value.reason === 'crashed' && !this.#isKilling)
-        this.#firstOwnCrash ??= {
+        this.#firstUnexpectedCrash ??= {
           task: node,
           atMs,
           hasJustStarted: !hasJudged && this.#successfulStarts > 0,

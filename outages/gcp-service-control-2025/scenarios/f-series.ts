@@ -6,8 +6,8 @@ import {
   type Crash,
   correct,
   crash,
-  type Disturbance,
   JUDGED_WITHIN_MS,
+  type RecoveryFault,
   write,
 } from '../checks/episodes.ts';
 import { watchedRegion } from '../checks/judgements.ts';
@@ -64,7 +64,7 @@ export function manyPolicies(cluster: Cluster<ServiceControlContract>): void {
   caseOf(cluster, POLICY_SERIES)(cluster);
 }
 
-const ofAll = (what: Disturbance, afterMs: number) => ({
+const ofAll = (what: RecoveryFault, afterMs: number) => ({
   tasks: ALL_TASKS,
   disturbance: { what, afterMs },
 });

@@ -1,4 +1,4 @@
-/** Cuts and deaths, each with all that the contract demands during and after it. */
+/** Partitions and crashes, each with the checks that the contract requires during and after it. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import type { Regions } from './regions.ts';
 import type { RegionCluster } from './types.ts';
@@ -31,8 +31,8 @@ export function expectHarmlessCut(cluster: RegionCluster, regions: Regions, forM
   regions.cutEast(forMs);
   runChecked(cluster, regions, forMs);
   const inEast = regions.acknowledgedWrites.slice(before).filter(({ app }) => app === 'a1').length;
-  const owed = (Math.min(forMs, CUT_MS) / 1000) * EAST_WRITES_PER_S;
-  cluster.expect(inEast >= 0.95 * owed, {
+  const expectedWrites = (Math.min(forMs, CUT_MS) / 1000) * EAST_WRITES_PER_S;
+  cluster.expect(inEast >= 0.95 * expectedWrites, {
     kind: 'liveness',
     ruleId: 'east-stops',
     rule: `For ${formatRoundedSeconds(CUT_MS)} without the network, the East continues to write (handout, The contract)`,
@@ -72,7 +72,7 @@ export function expectRejoined(cluster: RegionCluster, regions: Regions): void {
   expectAllFollow(cluster, regions);
 }
 
-export interface DeathOptions {
+export interface CrashOptions {
   /** The time until the controller can see the primary's region again. @default 0 */
   readonly unseenMs?: number;
   /** Loses the first `promote` to each database. @default false */
@@ -83,11 +83,11 @@ export interface DeathOptions {
 export function crashAndExpectFailover(
   cluster: RegionCluster,
   regions: Regions,
-  { unseenMs = 0, losesPromote = false }: DeathOptions = {},
+  { unseenMs = 0, losesPromote = false }: CrashOptions = {},
 ): void {
   const { neighbours, isPrimaryInEast, setAsideCount: setAsideBefore } = regions;
   const hasNeighbour = neighbours.length > 0;
-  if (losesPromote) regions.loseOrders('promote', 1);
+  if (losesPromote) regions.dropCommands('promote', 1);
   regions.crash([regions.primary]);
   runChecked(cluster, regions, unseenMs);
   const fromMs = cluster.nowMs;
@@ -95,7 +95,7 @@ export function crashAndExpectFailover(
     (hasNeighbour ? IN_REGION_FAILOVER_MS : CROSS_REGION_FAILOVER_MS) +
     (losesPromote ? PROMOTE_AGAIN_MS : 0);
   runChecked(cluster, regions, withinMs + SETTLED_MS);
-  regions.stopLosingOrders();
+  regions.stopDroppingCommands();
   const situation = `Soon after ${hasNeighbour ? 'the primary' : 'a whole region'} has died`;
   expectWritesResume(cluster, regions, fromMs, withinMs, situation);
   expectNothingLost(cluster, regions);

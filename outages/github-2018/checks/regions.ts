@@ -17,13 +17,13 @@ const WAN_LATENCY_MS = 30;
 /** A write under an old epoch may have been on its way for this long. */
 const IN_FLIGHT_MS = 1000;
 /**
- * When a cut ends, the controller's first question renews the old primary's lease, a moment before
- * the order to follow. No failover can prevent that.
+ * When a cut ends, the controller's first status poll renews the old primary's lease, a moment
+ * before the `follow` command. No failover can prevent that.
  */
 const LEASE_RENEWED_MS = 2000;
 
-/** The orders of the controller that a failover gives. */
-export type Order = 'promote' | 'setAside' | 'rejoin';
+/** The commands that the controller sends during a failover. */
+export type Command = 'promote' | 'setAside' | 'rejoin';
 
 export interface AcknowledgedWrite {
   readonly write: string;
@@ -56,9 +56,9 @@ export class Regions {
   /** The first write of the newest epoch. */
   #firstWriteOfNewestEpoch: AcknowledgedWrite | undefined;
   readonly #promotions: { name: string; epoch: number; atMs: number }[] = [];
-  /** How many more requests are lost, by order and database: `setAside e1`. */
-  readonly #ordersToLose = new Map<string, number>();
-  readonly #deathsAtMs: number[] = [];
+  /** How many more requests to drop, by command and database: `setAside e1`. */
+  readonly #commandsToDrop = new Map<string, number>();
+  readonly #primaryCrashesAtMs: number[] = [];
   #healedAtMs = Number.NEGATIVE_INFINITY;
   #failed = 0;
   #otherCause: string | undefined;
@@ -107,8 +107,8 @@ export class Regions {
   }
 
   /** When primaries have died. */
-  get deathsAtMs(): readonly number[] {
-    return this.#deathsAtMs;
+  get primaryCrashesAtMs(): readonly number[] {
+    return this.#primaryCrashesAtMs;
   }
 
   /** The databases that run, other than the primary. */
@@ -239,23 +239,25 @@ export class Regions {
     this.#cluster.cut(name, this.primary);
   }
 
-  /** Loses the next `count` requests with this order to each database, and no others. */
-  loseOrders(order: Order, count: number): void {
+  /** Drops the next `count` requests with this command to each database, and no others. */
+  dropCommands(command: Command, count: number): void {
     const which =
-      count === 1 ? `${order} to each database is` : `${count} of ${order} to each database are`;
+      count === 1
+        ? `${command} to each database is`
+        : `${count} of ${command} to each database are`;
     this.#cluster.markChart(`the next ${which} lost`);
-    this.stopLosingOrders();
+    this.stopDroppingCommands();
     for (const name of [...this.east, ...this.west])
-      this.#ordersToLose.set(`${order} ${name}`, count);
+      this.#commandsToDrop.set(`${command} ${name}`, count);
   }
 
-  stopLosingOrders(): void {
-    this.#ordersToLose.clear();
+  stopDroppingCommands(): void {
+    this.#commandsToDrop.clear();
   }
 
   #isLost(request: string): boolean {
-    const count = this.#ordersToLose.get(request) ?? 0;
-    if (count > 0) this.#ordersToLose.set(request, count - 1);
+    const count = this.#commandsToDrop.get(request) ?? 0;
+    if (count > 0) this.#commandsToDrop.set(request, count - 1);
     return count > 0;
   }
 
@@ -263,7 +265,7 @@ export class Regions {
     this.#cluster.markChart(
       `${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} gone for good`,
     );
-    if (names.includes(this.primary)) this.#deathsAtMs.push(this.#cluster.nowMs);
+    if (names.includes(this.primary)) this.#primaryCrashesAtMs.push(this.#cluster.nowMs);
     for (const name of names) this.#cluster.crash(name);
   }
 

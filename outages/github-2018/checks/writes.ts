@@ -31,9 +31,9 @@ export function runChecked(cluster: RegionCluster, regions: Regions, ms: number)
 }
 
 export function expectNothingLost(cluster: RegionCluster, regions: Regions): void {
-  const { lostWrites, primary, setAsideCount, deathsAtMs } = regions;
+  const { lostWrites, primary, setAsideCount, primaryCrashesAtMs } = regions;
   const isExcused = (atMs: number) =>
-    deathsAtMs.some(
+    primaryCrashesAtMs.some(
       (diedAtMs) => atMs > diedAtMs - LOSS_WINDOW_MS && atMs <= diedAtMs + LOSS_WINDOW_MS,
     );
   const bad = lostWrites.filter(({ atMs }) => !isExcused(atMs));

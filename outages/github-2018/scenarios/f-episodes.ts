@@ -1,6 +1,6 @@
 /**
- * Part F: faults in a row, each of which meets what the earlier ones have left. An episode that
- * the contract does not cover in that state is left out.
+ * Part F: faults in a row, each of which hits the state that the earlier ones left behind. An
+ * episode that the contract does not cover in that state is left out.
  */
 import type { Episode } from '../checks/envelope.ts';
 import {
@@ -19,26 +19,28 @@ const SHORT_CUT_MS = 10_000;
 const HARMLESS_CUT_MAX_MS = 100_000;
 const CONTROLLER_CUT_MS = 40_000;
 const LAG_MS = 10_000;
-/** How many orders in a row are lost. A repair that gives up after three tries must not pass. */
+/**
+ * How many commands in a row are dropped. A repair that gives up after three tries must not pass.
+ */
 const LOST_IN_A_ROW = { setAside: 4, rejoin: 2 };
 
-const PLAIN = { cutS: CUT_MS / 1000, hasLaggards: false, lostOrder: 'none' } as const;
+const DEFAULTS = { cutS: CUT_MS / 1000, hasLaggards: false, lostOrder: 'none' } as const;
 
-/** Consecutive seeds take these in turn. */
+/** Seeds cycle through these. */
 const SEQUENCES: readonly (readonly Episode[])[] = [
   [
-    { ...PLAIN, fault: 'the controller does not reach the primary', hasLaggards: true },
-    { ...PLAIN, fault: 'a replica dies' },
-    { ...PLAIN, fault: 'the primary dies', lostOrder: 'promote' },
-    { ...PLAIN, fault: 'the East is cut off', cutS: 300, lostOrder: 'setAside' },
-    { ...PLAIN, fault: 'the primary dies' },
+    { ...DEFAULTS, fault: 'the controller does not reach the primary', hasLaggards: true },
+    { ...DEFAULTS, fault: 'a replica dies' },
+    { ...DEFAULTS, fault: 'the primary dies', lostOrder: 'promote' },
+    { ...DEFAULTS, fault: 'the East is cut off', cutS: 300, lostOrder: 'setAside' },
+    { ...DEFAULTS, fault: 'the primary dies' },
   ],
   [
-    { ...PLAIN, fault: 'the primary dies during a cut' },
-    { ...PLAIN, fault: 'the East is cut off', cutS: 100 },
-    { ...PLAIN, fault: 'the East is cut off', cutS: 300, lostOrder: 'rejoin' },
-    { ...PLAIN, fault: 'the primary dies' },
-    { ...PLAIN, fault: 'the primary dies', lostOrder: 'promote' },
+    { ...DEFAULTS, fault: 'the primary dies during a cut' },
+    { ...DEFAULTS, fault: 'the East is cut off', cutS: 100 },
+    { ...DEFAULTS, fault: 'the East is cut off', cutS: 300, lostOrder: 'rejoin' },
+    { ...DEFAULTS, fault: 'the primary dies' },
+    { ...DEFAULTS, fault: 'the primary dies', lostOrder: 'promote' },
   ],
 ];
 
@@ -102,9 +104,9 @@ function cutEast(cluster: RegionCluster, regions: Regions, { cutS, lostOrder }: 
     runChecked(cluster, regions, forMs);
   }
   if (lostOrder === 'setAside' || lostOrder === 'rejoin')
-    regions.loseOrders(lostOrder, LOST_IN_A_ROW[lostOrder]);
+    regions.dropCommands(lostOrder, LOST_IN_A_ROW[lostOrder]);
   expectRejoined(cluster, regions);
-  regions.stopLosingOrders();
+  regions.stopDroppingCommands();
 }
 
 function cutController(cluster: RegionCluster, regions: Regions, { hasLaggards }: Episode): void {

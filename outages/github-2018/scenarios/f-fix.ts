@@ -108,7 +108,7 @@ export function longCut(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
   runChecked(cluster, regions, WARM_UP_MS);
   expectTakeover(cluster, regions);
-  regions.loseOrders('setAside', 1);
+  regions.dropCommands('setAside', 1);
   expectRejoined(cluster, regions);
   cluster.reportMetric(
     `${regions.setAsideCount} writes set aside, ${regions.discardedWrites.length} taken away`,

@@ -5,7 +5,7 @@ import type { RunnerGradeOptions } from '../../../grading/options.ts';
 import type { BuildProblem, Report } from '../../../results/report.ts';
 import type { Runner } from '../../../runners/runner.ts';
 import type { WorkerAnswer } from '../../../runners/simulation/jobs.ts';
-import { type Death, type WorkerHost, WorkerPool } from '../../../runners/simulation/pool.ts';
+import { type WorkerCrash, type WorkerHost, WorkerPool } from '../../../runners/simulation/pool.ts';
 import { ENDLESS_LOOP } from '../../../runners/simulation/runaways.ts';
 import { labOf } from './labs.ts';
 import type { ArgumentOf, CallName, ResultOf, Submission } from './protocol.ts';
@@ -60,7 +60,7 @@ function webWorkerHost(submission: Submission): WorkerHost {
     // One core is left to the page.
     workersMax: Math.min(WORKERS_MAX, Math.max(1, navigator.hardwareConcurrency - 1)),
     advice: 'check the connection, and reload the page',
-    start({ onAnswer, onDeath }) {
+    start({ onAnswer, onCrash }) {
       // The last answer to a job is held until the worker is idle, so that it can then be reused.
       let lastAnswer: WorkerAnswer = { type: 'ready' };
       const worker = new WorkerConnection(submission, (answer) => {
@@ -72,7 +72,7 @@ function webWorkerHost(submission: Submission): WorkerHost {
           () => onAnswer(lastAnswer),
           (error: Error) => {
             worker.close();
-            onDeath(deathBy(error));
+            onCrash(crashFromError(error));
           },
         );
       follow(worker.opened);
@@ -81,7 +81,7 @@ function webWorkerHost(submission: Submission): WorkerHost {
   };
 }
 
-const deathBy = (error: Error): Death =>
+const crashFromError = (error: Error): WorkerCrash =>
   error instanceof WorkerHung
     ? { limit: { ...ENDLESS_LOOP, evidence: error.message } }
     : { cause: `the error "${error.message}"` };

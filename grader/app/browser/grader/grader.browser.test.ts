@@ -86,7 +86,7 @@ describe.skipIf(why)(`the grader in Chromium${why}`, { tags: ['long'], timeout: 
   /** Compares all of each result: the verdict, the trace hash, and the words of a finding. */
   async function expectAsInNode(program: Program, ids: readonly string[]) {
     const session = await openLoaded(program.lab, await bundle(program, 'node'), {
-      isPatient: true,
+      usesExtendedLimits: true,
     });
     const expected = [];
     for (const id of ids)

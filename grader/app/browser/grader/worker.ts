@@ -13,8 +13,8 @@ import type { Outcome, Submission, WorkerMessage, WorkerRequest } from './protoc
 /** The script that sets up a realm. `bundle-grader.ts` defines it. */
 declare const BOOT_SCRIPT: string;
 
-/** The time for which one event may compute, at first and for a second opinion. */
-const EVENT_MS = { usual: 500, patient: 3000 };
+/** The time limit of one event, on the first attempt and on a retry. */
+const EVENT_MS = { normal: 500, extended: 3000 };
 const HEARTBEAT_INTERVAL_MS = 500;
 
 const post = (message: WorkerMessage) => postMessage(message);
@@ -32,8 +32,8 @@ async function open(submission: Submission): Promise<void> {
   session?.close();
   const { loaded } = submission;
   const lab = await labOf(submission);
-  session = new WorkerSession(async ({ isPatient }) => {
-    const eventMs = isPatient ? EVENT_MS.patient : EVENT_MS.usual;
+  session = new WorkerSession(async ({ usesExtendedLimits }) => {
+    const eventMs = usesExtendedLimits ? EVENT_MS.extended : EVENT_MS.normal;
     const engine: Engine = {
       createRealms: (bundle, { bootCode }) =>
         new ScopeRealms({ bundle, bootCode, eventMs, onProgress }),
@@ -45,9 +45,12 @@ async function open(submission: Submission): Promise<void> {
 async function perform(request: WorkerRequest): Promise<unknown> {
   if (request.type === 'open') return open(request.submission);
   if (session === undefined) throw new Error('no lab is open');
-  // A call gets no second opinion, so it has the long limit at once.
+  // A call is never retried, so it gets the extended limit from the start.
   if (request.type === 'call')
-    return CALLS[request.name](await session.get({ isPatient: true }), request.argument as never);
+    return CALLS[request.name](
+      await session.get({ usesExtendedLimits: true }),
+      request.argument as never,
+    );
   return performJob(request, await session.get(request), (answer) =>
     post({ type: 'answer', answer }),
   );

@@ -10,7 +10,7 @@ export const latestConfiguration: RaftInvariant = {
   name: 'latest configuration',
   onSend(m, context) {
     if (m.kind !== 'request') return;
-    const { entries, servedMs } = observedOf(context);
+    const { entries, lastSentToMs: servedMs } = observedOf(context);
     if (m.method === 'appendEntries') entries.addSent(m.body);
     if (m.method === 'appendEntries' || m.method === 'installSnapshot')
       servedMs.set(m.to, context.nowMs);

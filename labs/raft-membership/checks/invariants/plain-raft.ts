@@ -4,13 +4,13 @@ import { durableBeforeReply } from '../../../raft/checks/invariants/durability.t
 import { oneVotePerTerm, termsOnlyGrow } from '../../../raft/checks/invariants/elections.ts';
 import { promisesAreKept } from '../../../raft/checks/invariants/promises.ts';
 import { repliesAreJustified } from '../../../raft/checks/invariants/replies.ts';
-import { isOwnRpc } from '../../../raft/checks/messages.ts';
+import { isCustomRpc } from '../../../raft/checks/messages.ts';
 import { trackReceivedState } from '../../../raft/checks/received-state.ts';
 import type { RaftContract, RaftMessage } from '../../../raft/checks/types.ts';
 
 const isRefusal = (m: RaftMessage) =>
   m.kind === 'reply' &&
-  !isOwnRpc(m) &&
+  !isCustomRpc(m) &&
   (m.body.term > m.args.term || (m.method === 'requestVote' && !m.body.voteGranted));
 
 /** In this lab the term of a refusal, and a snapshot, may reach the disk after the reply. */

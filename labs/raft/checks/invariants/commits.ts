@@ -68,7 +68,7 @@ export function commitsAreSafe(
     onEmit(node, name, value, context) {
       if (name !== 'apply' || value.index <= highestApplied) return;
       highestApplied = value.index;
-      if (receivedStateOf(context).hasOwnRpcs) return;
+      if (receivedStateOf(context).hasCustomRpcs) return;
       const failure =
         earlyCommitOf(node, value, [...terms.values()], context) ??
         (hasDisk ? unsyncedCommitOf(node, value, context) : undefined);

@@ -2,7 +2,7 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
-import { isOwnRpc, lastPositionOf } from '../messages.ts';
+import { isCustomRpc, lastPositionOf } from '../messages.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 
@@ -96,7 +96,7 @@ export function termsSurviveCrashes(): Invariant<RaftContract> {
     },
     onSend(m, context) {
       const isPreVote = m.method === 'preVote';
-      if (isOwnRpc(m) || (isPreVote && m.kind === 'request')) return;
+      if (isCustomRpc(m) || (isPreVote && m.kind === 'request')) return;
       const { term } = m.body;
       const before = termBeforeCrash.get(m.from) ?? 0;
       if (term < before) {

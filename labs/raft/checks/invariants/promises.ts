@@ -6,7 +6,7 @@
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { LogIndex, RaftState, Term } from '../../contract.ts';
-import { formatPosition, isLeaderMessage, isOwnRpc, lastPositionOf } from '../messages.ts';
+import { formatPosition, isCustomRpc, isLeaderMessage, lastPositionOf } from '../messages.ts';
 import { forgetPromises, type NodePromises, promisesOf } from '../promises.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
@@ -36,7 +36,7 @@ export function promisesAreKept({ hasDisk }: { hasDisk: boolean }): Invariant<Ra
       promises.newestLeaderTerm = Math.max(promises.newestLeaderTerm, m.body.term);
     },
     onSend(m, context) {
-      if (isOwnRpc(m)) return;
+      if (isCustomRpc(m)) return;
       promisesOf(context, m.from).recordSend(m, context.nowMs);
       if (!isLeaderMessage(m)) return;
       const { term } = m.body;
@@ -95,7 +95,7 @@ function expectEntryKept({ node, state, promises }: Subject, context: InvariantC
   const { heldEntry, vote } = promises;
   if (heldEntry === undefined || state.lastLogIndex >= heldEntry.index) return;
   // A leader may send an entry before its own log has it.
-  if (vote?.candidate === node || receivedStateOf(context).hasOwnRpcs) return;
+  if (vote?.candidate === node || receivedStateOf(context).hasCustomRpcs) return;
   context.fail({
     kind: 'safety',
     ruleId: 'confirmed-entry-gone',
@@ -115,7 +115,7 @@ function expectNoStaleSuffix(
   const { heldEntry, vote } = promises;
   const hasLed = vote?.term === state.term && vote.candidate === node;
   if (heldEntry?.term !== state.term || heldEntry.index === 0 || hasLed) return;
-  if (receivedStateOf(context).hasOwnRpcs) return;
+  if (receivedStateOf(context).hasCustomRpcs) return;
   context.fail({
     kind: 'safety',
     ruleId: 'replaced-entries-kept',

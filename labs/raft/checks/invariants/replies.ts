@@ -7,7 +7,7 @@
 import type { Invariant, InvariantContext } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { Term } from '../../contract.ts';
-import { formatPosition, isBehind, isOwnRpc } from '../messages.ts';
+import { formatPosition, isBehind, isCustomRpc } from '../messages.ts';
 import { type HeldEntry, promisesOf } from '../promises.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract, RaftMessage } from '../types.ts';
@@ -35,7 +35,7 @@ export function repliesAreJustified({
   return {
     name: 'replies are justified',
     onDeliver(m, context) {
-      if (m.kind !== 'request' || isOwnRpc(m)) return;
+      if (m.kind !== 'request' || isCustomRpc(m)) return;
       const earlier = arrivals.get(m.args);
       const { term, heldEntry } = promisesOf(context, m.to);
       if (earlier !== undefined) earlier.unansweredCopies++;
@@ -44,7 +44,7 @@ export function repliesAreJustified({
     onSend(m, context) {
       if (m.kind === 'request')
         return comparesLogs(m) ? expectRealLastEntry(m, context) : undefined;
-      const arrival = isOwnRpc(m) ? undefined : arrivals.get(m.args);
+      const arrival = isCustomRpc(m) ? undefined : arrivals.get(m.args);
       if (arrival === undefined) return;
       if (--arrival.unansweredCopies === 0) arrivals.delete(m.args);
       expectCurrentTerm(m, arrival.term, context);

@@ -2,7 +2,7 @@
 
 import type { Invariant, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
-import { isLeaderMessage, isOwnRpc } from '../messages.ts';
+import { isCustomRpc, isLeaderMessage } from '../messages.ts';
 import type { RaftContract, RaftMessage } from '../types.ts';
 
 /** Checks that the numeric fields of Figure 2 are present in each message, and are integers. */
@@ -46,7 +46,7 @@ export function statesMatchMessages(): Invariant<RaftContract> {
       lastSent.delete(node);
     },
     onSend(m, context) {
-      if (isOwnRpc(m)) return;
+      if (isCustomRpc(m)) return;
       // A candidate may ask for votes while its own term is still on the way to its disk.
       if (m.kind === 'request' && !isLeaderMessage(m)) return;
       const { term } = m.body;

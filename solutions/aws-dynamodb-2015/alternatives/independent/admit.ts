@@ -13,12 +13,12 @@ export class Admission<Q extends Question> {
 
   next(): Q | undefined {
     const lastMs = ({ from }: Q) => this.#answeredAtMs.get(from) ?? 0;
-    const [neediest] = [...this.#latest.values()]
+    const [stalest] = [...this.#latest.values()]
       .filter(({ arrivedAtMs, waitMs }) => Date.now() < arrivedAtMs + 0.8 * waitMs)
       .sort((a, b) => lastMs(a) - lastMs(b));
-    if (neediest === undefined) return undefined;
-    this.#latest.delete(neediest.from);
-    this.#answeredAtMs.set(neediest.from, Date.now());
-    return neediest;
+    if (stalest === undefined) return undefined;
+    this.#latest.delete(stalest.from);
+    this.#answeredAtMs.set(stalest.from, Date.now());
+    return stalest;
   }
 }

@@ -1,4 +1,7 @@
-/** A node that returns loses only the tables whose grace is over. The ring shrinks before it grows. */
+/**
+ * A node that returns loses only the tables whose `gc_grace_seconds` have passed. The ring shrinks
+ * before it grows.
+ */
 import { type CassandraCluster, type CassandraNode, until } from 'faultlab/cassandra';
 import { KEYSPACE, TICKET_FILE, type Ticket } from './contract.ts';
 

@@ -18,7 +18,7 @@ export default class CausalBroadcast implements CausalBroadcastLike {
   readonly #inboxes: ReadonlyMap<NodeId, Message[]>;
   /** How many messages of each peer have been delivered here. */
   readonly #delivered = new Map<NodeId, number>();
-  /** The part of that which has changed since this node's last broadcast. */
+  /** The entries of `#delivered` that have changed since this node's last broadcast. */
   readonly #changed = new Map<NodeId, number>();
 
   constructor(link: Link<Message>, deliver: (text: string, from: NodeId) => void) {

@@ -1,4 +1,4 @@
-/** Checks nothing and keeps nothing: the rollout sends only what fits, and takes back what is wrong. */
+/** Checks nothing and keeps nothing: the rollout sends only what fits, and rolls back bad files. */
 import { BOT_SCORE, type Feature, type FeatureFile, type Request } from './contract.ts';
 
 export class Bots {

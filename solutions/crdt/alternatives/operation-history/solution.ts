@@ -374,7 +374,7 @@ export class DeltaSet implements SharedSetLike {
   async #runGossip(): Promise<void> {
     for (let round = 1; ; round++) {
       await sleep(150 + 100 * Math.random());
-      // A restarted peer has forgotten all newcomers, so they must speak even without news.
+      // A restarted peer has forgotten all newcomers, so they send heartbeats even without changes.
       const isHeartbeat = round % 5 === 0;
       for (const [peer, last] of this.#acknowledged)
         if (last < this.#lastDelta || isHeartbeat) void this.#send(peer, last);

@@ -12,7 +12,9 @@ const POLL_MS = 80;
 const GRACE_MS = 100;
 
 interface Grant {
-  /** Names one call of `acquire`. A node's name would also match a grant of its earlier life. */
+  /**
+   * Names one call of `acquire`. A node's name would also match a grant of an earlier incarnation.
+   */
   readonly claim: string;
   /** The version that the key got with this grant. */
   readonly token: number;

@@ -14,8 +14,8 @@ export default class RendezvousRing implements RingLike {
 
   preferenceList(key: string): readonly NodeId[] {
     return this.#nodes
-      .map((id) => ({ id, lot: hash(`${id} ${key}`) }))
-      .sort((a, b) => b.lot - a.lot)
+      .map((id) => ({ id, score: hash(`${id} ${key}`) }))
+      .sort((a, b) => b.score - a.score)
       .map(({ id }) => id);
   }
 }

@@ -2,9 +2,9 @@
  * A pipelined Raft with changing members. "§" cites Ongaro's thesis.
  *
  * The leader streams batches without waiting for replies, and writes to its own disk meanwhile. A
- * follower lets a batch that has overtaken another wait for it. Heartbeats are apart from replication.
- * All persistent state, snapshots included, is in one journal: a handler changes memory at once, and
- * holds back its reply until the journal has caught up.
+ * follower lets a batch that has overtaken another wait for it. Heartbeats are separate from
+ * replication. All persistent state, snapshots included, is in one journal: a handler changes
+ * memory at once, and holds back its reply until the journal has caught up.
  */
 import type { NodeId } from 'faultlab/node';
 import type {
@@ -39,23 +39,23 @@ const LEADER_LEASE_MS = 200;
 /** How long a batch waits for those that it has overtaken. */
 const REORDER_MS = 30;
 
-interface Ballot {
+interface HardState {
   readonly term: Term;
   readonly votedFor: NodeId | null;
 }
 
 interface Checkpoint {
-  readonly ballot: Ballot;
+  readonly ballot: HardState;
   readonly snapshot: Snapshot;
   readonly entries: readonly LogEntry[];
 }
 
-type Change = Ballot | { readonly first: LogIndex; readonly entries: readonly LogEntry[] };
+type Change = HardState | { readonly first: LogIndex; readonly entries: readonly LogEntry[] };
 
 export default class Raft implements RaftNode {
   readonly #node: Context;
   readonly #journal: Journal<Checkpoint, Change>;
-  #ballot: Ballot = { term: 0, votedFor: null };
+  #hardState: HardState = { term: 0, votedFor: null };
   #log: Log;
   #commitIndex: LogIndex = 0;
   #lastApplied: LogIndex = 0;
@@ -78,7 +78,7 @@ export default class Raft implements RaftNode {
     this.#node = node;
     this.#log = new Log({ index: 0, term: 0, data: '', configuration: initialConfiguration(node) });
     this.#journal = new Journal(node.disk, () => ({
-      ballot: this.#ballot,
+      ballot: this.#hardState,
       snapshot: this.#log.snapshot,
       entries: this.#log.entries,
     }));
@@ -110,7 +110,7 @@ export default class Raft implements RaftNode {
 
   /** @see RaftNode.propose */
   propose(command: Command): Proposal {
-    const { term } = this.#ballot;
+    const { term } = this.#hardState;
     const leader = this.#leader;
     if (leader === undefined || leader.isTransferring) return { isLeader: false, term, index: 0 };
     return { isLeader: true, term, index: leader.append({ command }) };
@@ -121,8 +121,8 @@ export default class Raft implements RaftNode {
     const otherwise = this.#isCandidate ? 'candidate' : 'follower';
     return {
       role: this.#leader === undefined ? otherwise : 'leader',
-      term: this.#ballot.term,
-      votedFor: this.#ballot.votedFor,
+      term: this.#hardState.term,
+      votedFor: this.#hardState.votedFor,
       commitIndex: this.#commitIndex,
       lastApplied: this.#lastApplied,
       lastLogIndex: this.#log.lastIndex,
@@ -152,16 +152,16 @@ export default class Raft implements RaftNode {
   // ── Persistence
 
   #replay(checkpoint: Checkpoint, ...changes: Change[]): void {
-    this.#ballot = checkpoint.ballot;
+    this.#hardState = checkpoint.ballot;
     this.#log = new Log(checkpoint.snapshot, checkpoint.entries);
     for (const change of changes) {
       if ('first' in change) this.#log.replaceFrom(change.first, change.entries);
-      else this.#ballot = change;
+      else this.#hardState = change;
     }
   }
 
-  #setBallot(ballot: Ballot): void {
-    this.#ballot = ballot;
+  #setHardState(ballot: HardState): void {
+    this.#hardState = ballot;
     this.#journal.record(ballot);
   }
 
@@ -179,8 +179,8 @@ export default class Raft implements RaftNode {
     let reply = handle();
     for (;;) {
       await this.#journal.sync();
-      if (reply.term === this.#ballot.term) return reply;
-      reply = { ...refusal, term: this.#ballot.term } as Reply;
+      if (reply.term === this.#hardState.term) return reply;
+      reply = { ...refusal, term: this.#hardState.term } as Reply;
     }
   }
 
@@ -197,7 +197,7 @@ export default class Raft implements RaftNode {
   }
 
   #stepDown(term: Term): void {
-    if (term > this.#ballot.term) this.#setBallot({ term, votedFor: null });
+    if (term > this.#hardState.term) this.#setHardState({ term, votedFor: null });
     this.#isCandidate = false;
     if (this.#leader === undefined) return;
     this.#leader.end();
@@ -217,21 +217,22 @@ export default class Raft implements RaftNode {
     this.#restartTimer();
     if (!this.#mayCampaign()) return;
     const epoch = this.#timerEpoch;
-    const { term } = this.#ballot;
+    const { term } = this.#hardState;
     this.#requestVotes('preVote', { term: term + 1 }, () => {
-      if (epoch === this.#timerEpoch && term === this.#ballot.term) void this.#campaign(term + 1);
+      if (epoch === this.#timerEpoch && term === this.#hardState.term)
+        void this.#campaign(term + 1);
     });
   }
 
   /** Skips the pre-vote, which all who hear the leader would refuse. */
   #onTimeoutNow({ term }: TimeoutNowArgs): { readonly term: Term } {
-    if (term === this.#ballot.term && this.#mayCampaign()) void this.#campaign(term + 1, true);
-    return { term: this.#ballot.term };
+    if (term === this.#hardState.term && this.#mayCampaign()) void this.#campaign(term + 1, true);
+    return { term: this.#hardState.term };
   }
 
   async #campaign(term: Term, transfer = false): Promise<void> {
-    const isRunning = () => this.#isCandidate && this.#ballot.term === term;
-    this.#setBallot({ term, votedFor: this.#node.id });
+    const isRunning = () => this.#isCandidate && this.#hardState.term === term;
+    this.#setHardState({ term, votedFor: this.#node.id });
     this.#isCandidate = true;
     this.#stopTimer();
     const epoch = this.#timerEpoch;
@@ -244,7 +245,10 @@ export default class Raft implements RaftNode {
     });
   }
 
-  /** Asks the voters, and calls `won` once when a quorum has said yes. This node may not be of it. */
+  /**
+   * Asks the voters, and calls `won` once when a quorum has said yes. This node need not be a
+   * voter.
+   */
   #requestVotes(
     method: 'preVote' | 'requestVote',
     election: Pick<VoteArgs, 'term' | 'transfer'>,
@@ -266,7 +270,8 @@ export default class Raft implements RaftNode {
         (reply) => {
           if (reply.voteGranted) count(peer);
           // A late refusal may be from a server that has been removed since.
-          else if (reply.term > this.#ballot.term && !this.#hasLeader()) this.#stepDown(reply.term);
+          else if (reply.term > this.#hardState.term && !this.#hasLeader())
+            this.#stepDown(reply.term);
         },
         () => {}, // no reply is no vote
       );
@@ -295,21 +300,22 @@ export default class Raft implements RaftNode {
   }
 
   #onPreVote(args: RequestVoteArgs): RequestVoteReply {
-    const { term } = this.#ballot;
+    const { term } = this.#hardState;
     return { term, voteGranted: args.term > term && !this.#hasLeader() && this.#isUpToDate(args) };
   }
 
   /** Asks nothing about membership: the candidate may know a later configuration (§4.1). */
   #onRequestVote(args: VoteArgs): RequestVoteReply {
     // The target of an abandoned transfer may have been removed since. Then its log is behind.
-    const isInvited = args.transfer === true && this.#isUpToDate(args);
-    if (this.#hasLeader() && !isInvited) return { term: this.#ballot.term, voteGranted: false };
-    if (args.term > this.#ballot.term) this.#stepDown(args.term);
-    const { term, votedFor } = this.#ballot;
+    const isValidTransfer = args.transfer === true && this.#isUpToDate(args);
+    if (this.#hasLeader() && !isValidTransfer)
+      return { term: this.#hardState.term, voteGranted: false };
+    if (args.term > this.#hardState.term) this.#stepDown(args.term);
+    const { term, votedFor } = this.#hardState;
     const isFree = votedFor === null || votedFor === args.candidateId;
     const voteGranted = args.term === term && isFree && this.#isUpToDate(args);
     if (voteGranted) {
-      if (votedFor === null) this.#setBallot({ term, votedFor: args.candidateId });
+      if (votedFor === null) this.#setHardState({ term, votedFor: args.candidateId });
       this.#restartTimer();
     }
     return { term, voteGranted };
@@ -328,7 +334,7 @@ export default class Raft implements RaftNode {
 
   /** Follows the leader of `term`, unless that term is over. */
   #follow(term: Term): boolean {
-    if (term < this.#ballot.term) return false;
+    if (term < this.#hardState.term) return false;
     this.#stepDown(term);
     this.#leaderHeardAt = performance.now();
     this.#restartTimer();
@@ -350,7 +356,7 @@ export default class Raft implements RaftNode {
   }
 
   #onAppendEntries(args: AppendArgs): AppendReply {
-    if (!this.#follow(args.term)) return { term: this.#ballot.term, success: false };
+    if (!this.#follow(args.term)) return { term: this.#hardState.term, success: false };
     const { term, prevLogIndex, prevLogTerm, entries } = args;
     const log = this.#log;
     if (!log.matches(prevLogIndex, prevLogTerm)) {
@@ -371,7 +377,7 @@ export default class Raft implements RaftNode {
       this.#journal.rewrite();
       this.#restore();
     }
-    return { term: this.#ballot.term };
+    return { term: this.#hardState.term };
   }
 
   #restore(): void {

@@ -33,7 +33,10 @@ export class Journal<Checkpoint, Change> {
     this.#owner = owner;
   }
 
-  /** What an earlier life has left. Its file may end in a torn line, so `rewrite` must come next. */
+  /**
+   * Reads what an earlier incarnation wrote. Its file may end in a torn line, so `rewrite` must
+   * come next.
+   */
   async recover(): Promise<[Checkpoint, ...Change[]] | undefined> {
     const generations = await this.#generations();
     this.#generation = generations[0] ?? 0;
@@ -65,7 +68,8 @@ export class Journal<Checkpoint, Change> {
     this.#recorded++;
     if (this.#flushing) return;
     this.#flushing = true;
-    // Not at once: the caller may have more to record, and its state must be whole for a checkpoint.
+    // Deferred: the caller may have more to record, and its state must be consistent for a
+    // checkpoint.
     Promise.resolve()
       .then(() => this.#flush())
       .catch((error: unknown) => {

@@ -7,7 +7,7 @@ export interface Snapshot {
   readonly data: string;
 }
 
-/** What an entry adds to a message besides its command, generously. */
+/** A generous estimate of the overhead per entry in a message. */
 const ENTRY_CHARS = 40;
 
 export class Log {

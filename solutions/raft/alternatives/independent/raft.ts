@@ -1,8 +1,8 @@
 /**
  * A pipelined Raft. The leader streams batches without waiting for replies, and writes to its own disk
- * meanwhile. A follower lets a batch that has overtaken another wait for it. Heartbeats are apart from
- * replication. All persistent state, snapshots included, is in one journal: a handler changes memory at
- * once, and holds back its reply until the journal has caught up.
+ * meanwhile. A follower lets a batch that has overtaken another wait for it. Heartbeats are
+ * separate from replication. All persistent state, snapshots included, is in one journal: a handler
+ * changes memory at once, and holds back its reply until the journal has caught up.
  */
 import type { NodeId } from 'faultlab/node';
 import { DiskError } from 'faultlab/node';
@@ -34,23 +34,23 @@ const LEADER_LEASE_MS = 200;
 /** How long a batch waits for those that it has overtaken. */
 const REORDER_MS = 30;
 
-interface Ballot {
+interface HardState {
   readonly term: Term;
   readonly votedFor: NodeId | null;
 }
 
 interface Checkpoint {
-  readonly ballot: Ballot;
+  readonly ballot: HardState;
   readonly snapshot: Snapshot;
   readonly entries: readonly LogEntry[];
 }
 
-type Change = Ballot | { readonly first: LogIndex; readonly entries: readonly LogEntry[] };
+type Change = HardState | { readonly first: LogIndex; readonly entries: readonly LogEntry[] };
 
 export default class Raft implements RaftNode {
   readonly #node: Context;
   readonly #journal: Journal<Checkpoint, Change>;
-  #ballot: Ballot = { term: 0, votedFor: null };
+  #hardState: HardState = { term: 0, votedFor: null };
   #log = new Log();
   #commitIndex: LogIndex = 0;
   #lastApplied: LogIndex = 0;
@@ -74,7 +74,7 @@ export default class Raft implements RaftNode {
     this.#node = node;
     this.#journal = new Journal(node.disk, {
       checkpoint: () => ({
-        ballot: this.#ballot,
+        ballot: this.#hardState,
         snapshot: this.#log.snapshot,
         entries: this.#log.entries,
       }),
@@ -113,7 +113,7 @@ export default class Raft implements RaftNode {
 
   /** @see RaftNode.propose */
   propose(command: Command): Proposal {
-    const { term } = this.#ballot;
+    const { term } = this.#hardState;
     if (this.#leader === undefined) return { isLeader: false, term, index: 0 };
     return { isLeader: true, term, index: this.#lead(this.#leader, command) };
   }
@@ -123,8 +123,8 @@ export default class Raft implements RaftNode {
     const otherwise = this.#isCandidate ? 'candidate' : 'follower';
     return {
       role: this.#leader === undefined ? otherwise : 'leader',
-      term: this.#ballot.term,
-      votedFor: this.#ballot.votedFor,
+      term: this.#hardState.term,
+      votedFor: this.#hardState.votedFor,
       commitIndex: this.#commitIndex,
       lastApplied: this.#lastApplied,
       lastLogIndex: this.#log.lastIndex,
@@ -146,16 +146,16 @@ export default class Raft implements RaftNode {
   // ── Persistence
 
   #replay(checkpoint: Checkpoint, ...changes: Change[]): void {
-    this.#ballot = checkpoint.ballot;
+    this.#hardState = checkpoint.ballot;
     this.#log = new Log(checkpoint.snapshot, [...checkpoint.entries]);
     for (const change of changes) {
       if ('first' in change) this.#log.replaceFrom(change.first, change.entries);
-      else this.#ballot = change;
+      else this.#hardState = change;
     }
   }
 
-  #setBallot(ballot: Ballot): void {
-    this.#ballot = ballot;
+  #setHardState(ballot: HardState): void {
+    this.#hardState = ballot;
     this.#journal.record(ballot);
   }
 
@@ -174,15 +174,15 @@ export default class Raft implements RaftNode {
     let reply = handle();
     for (;;) {
       await this.#journal.sync();
-      if (reply.term === this.#ballot.term) return reply;
-      reply = { ...refusal, term: this.#ballot.term } as Reply;
+      if (reply.term === this.#hardState.term) return reply;
+      reply = { ...refusal, term: this.#hardState.term } as Reply;
     }
   }
 
   #halt(error: DiskError): void {
     this.#node.log(`silent until the next boot: ${error.message}`);
     this.#halted = true;
-    this.#stepDown(this.#ballot.term);
+    this.#stepDown(this.#hardState.term);
     this.#stopTimer();
   }
 
@@ -200,7 +200,7 @@ export default class Raft implements RaftNode {
   }
 
   #stepDown(term: Term): void {
-    if (term > this.#ballot.term) this.#setBallot({ term, votedFor: null });
+    if (term > this.#hardState.term) this.#setHardState({ term, votedFor: null });
     this.#isCandidate = false;
     if (this.#leader === undefined) return;
     this.#leader.end();
@@ -211,15 +211,16 @@ export default class Raft implements RaftNode {
   #preVote(): void {
     this.#restartTimer();
     const epoch = this.#timerEpoch;
-    const { term } = this.#ballot;
+    const { term } = this.#hardState;
     this.#requestVotes('preVote', term + 1, () => {
-      if (epoch === this.#timerEpoch && term === this.#ballot.term) void this.#campaign(term + 1);
+      if (epoch === this.#timerEpoch && term === this.#hardState.term)
+        void this.#campaign(term + 1);
     });
   }
 
   async #campaign(term: Term): Promise<void> {
-    const isRunning = () => this.#isCandidate && this.#ballot.term === term;
-    this.#setBallot({ term, votedFor: this.#node.id });
+    const isRunning = () => this.#isCandidate && this.#hardState.term === term;
+    this.#setHardState({ term, votedFor: this.#node.id });
     this.#isCandidate = true;
     this.#stopTimer();
     const epoch = this.#timerEpoch;
@@ -242,7 +243,7 @@ export default class Raft implements RaftNode {
     for (const peer of peers) {
       this.#node.call(peer, method, args, CALL).then(
         (reply) => {
-          if (reply.term > this.#ballot.term) this.#stepDown(reply.term);
+          if (reply.term > this.#hardState.term) this.#stepDown(reply.term);
           else if (reply.voteGranted && --missing === 0) won();
         },
         () => {}, // no reply is no vote
@@ -267,18 +268,18 @@ export default class Raft implements RaftNode {
   }
 
   #onPreVote(args: RequestVoteArgs): RequestVoteReply {
-    const { term } = this.#ballot;
+    const { term } = this.#hardState;
     return { term, voteGranted: args.term > term && !this.#hasLeader() && this.#isUpToDate(args) };
   }
 
   #onRequestVote(args: RequestVoteArgs): RequestVoteReply {
-    if (this.#hasLeader()) return { term: this.#ballot.term, voteGranted: false };
-    if (args.term > this.#ballot.term) this.#stepDown(args.term);
-    const { term, votedFor } = this.#ballot;
+    if (this.#hasLeader()) return { term: this.#hardState.term, voteGranted: false };
+    if (args.term > this.#hardState.term) this.#stepDown(args.term);
+    const { term, votedFor } = this.#hardState;
     const isFree = votedFor === null || votedFor === args.candidateId;
     const voteGranted = args.term === term && isFree && this.#isUpToDate(args);
     if (voteGranted) {
-      if (votedFor === null) this.#setBallot({ term, votedFor: args.candidateId });
+      if (votedFor === null) this.#setHardState({ term, votedFor: args.candidateId });
       this.#restartTimer();
     }
     return { term, voteGranted };
@@ -298,7 +299,7 @@ export default class Raft implements RaftNode {
   /** Appends an entry as leader, and sends it while the disk writes it. */
   #lead(leader: Leader, command: Command | null): LogIndex {
     const index = this.#log.lastIndex + 1;
-    this.#store(index, [{ term: this.#ballot.term, command }]);
+    this.#store(index, [{ term: this.#hardState.term, command }]);
     void this.#journal.sync().then(() => leader.persisted(index));
     leader.replicate();
     return index;
@@ -306,7 +307,7 @@ export default class Raft implements RaftNode {
 
   /** Follows the leader of `term`, unless that term is over. */
   #follow(term: Term): boolean {
-    if (term < this.#ballot.term) return false;
+    if (term < this.#hardState.term) return false;
     this.#stepDown(term);
     this.#leaderHeardAt = performance.now();
     this.#restartTimer();
@@ -328,7 +329,7 @@ export default class Raft implements RaftNode {
   }
 
   #onAppendEntries(args: AppendArgs): AppendReply {
-    if (!this.#follow(args.term)) return { term: this.#ballot.term, success: false };
+    if (!this.#follow(args.term)) return { term: this.#hardState.term, success: false };
     const { term, prevLogIndex, prevLogTerm, entries } = args;
     const log = this.#log;
     if (!log.matches(prevLogIndex, prevLogTerm)) {
@@ -349,7 +350,7 @@ export default class Raft implements RaftNode {
       this.#journal.rewrite();
       this.#restore();
     }
-    return { term: this.#ballot.term };
+    return { term: this.#hardState.term };
   }
 
   #restore(): void {

@@ -23,7 +23,9 @@ import { wallTime } from './clock.ts';
 import { type Access, type Context, call, type Reply, type Send } from './protocol.ts';
 import { type GiveUp, Router } from './router.ts';
 
-/** The longest pause after an abort. It is random, so that two rivals do not meet again. */
+/**
+ * The longest pause after an abort. It is random, so that two transactions do not collide again.
+ */
 const BACK_OFF_MS = 150;
 
 const never: GiveUp = () => false;
@@ -161,7 +163,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     return { at, newest, found };
   }
 
-  /** Hands one attempt to the shard of its first key, which sees it through. */
+  /** Hands one attempt to the shard of its first key, which coordinates it. */
   async #commit(accesses: readonly Access[]): Promise<Result> {
     const sorted = this.#router.byShard(accesses);
     const [anchor = 0] = sorted.keys();

@@ -73,7 +73,7 @@ export class GroupState {
     return this.#config.shards.every((_, shard) => !this.#awaits(shard));
   }
 
-  /** The reply to a command, if it takes no change of the state. */
+  /** The reply to a command, if it needs no state change. */
   peek(command: Command): Reply | undefined {
     switch (command.kind) {
       case 'offer':

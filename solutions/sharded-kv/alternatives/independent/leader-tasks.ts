@@ -12,7 +12,7 @@ import type { Transaction } from './shard.ts';
 
 /** The pause after the controllers had nothing new, or another group could not take a shard. */
 const POLL_MS = 80;
-/** A part that is silent for this long causes an abort, which unlocks the others. */
+/** A participant that is silent for this long causes an abort, which unlocks the others. */
 const VOTE_MS = 1500;
 
 /** What tasks need of their replica. */
@@ -76,7 +76,7 @@ export class LeaderTasks {
     else await sleep(POLL_MS);
   }
 
-  /** The parts hear only an outcome that is in the log. */
+  /** Participants are told the outcome only once it is in the log. */
   async #coordinate(anchor: Shard, transaction: Transaction): Promise<void> {
     const { attempt, accesses, outcome: at } = transaction;
     if (at === undefined) {
@@ -94,7 +94,7 @@ export class LeaderTasks {
     await this.#leader.propose({ kind: 'end', anchor, attempt });
   }
 
-  /** The time of the commit, or null unless every part has promised. */
+  /** The time of the commit, or null unless every participant has voted yes. */
   async #collectVotes({ attempt, accesses, notBefore }: Transaction): Promise<Timestamp | null> {
     const deadlineMs = performance.now() + VOTE_MS;
     const votes = await this.#router.scatter(

@@ -16,11 +16,11 @@ import {
 } from '../../contract.ts';
 import { type Answer, type Context, call, type Reply, refuse, type Send } from './protocol.ts';
 
-/** The time between two repetitions, of whichever requests: parallel ones must not add up to a flood. */
+/** The pause between retries. All requests share it, so that parallel ones cause no retry storm. */
 const PAUSE_MS = 30;
 const CONTROLLERS: GroupId = 'k';
 
-/** Whether a refusal ends the asking. */
+/** Whether to stop retrying after this refusal. */
 export type GiveUp = (refusal: Refusal) => boolean;
 
 /** The last reply of a shard, and the items that it was asked about. */
@@ -44,7 +44,7 @@ export class Router {
     this.#controllers = controllers;
   }
 
-  /** The name and number for a new operation of this node. */
+  /** The client id and sequence number for a new operation of this node. */
   nextNumber(): Numbered {
     return { client: this.#node.id, seq: ++this.#seq };
   }
@@ -53,7 +53,7 @@ export class Router {
     if (config.num > this.#config.num) this.#config = config;
   }
 
-  /** Sorts items by the shard of their key, as far as this node knows the splits. */
+  /** Groups items by the shard of their key, as far as this node knows the splits. */
   byShard<Item extends { readonly key: string }>(items: readonly Item[]): Map<Shard, Item[]> {
     const sorted = new Map<Shard, Item[]>();
     for (const item of items) {
@@ -86,7 +86,7 @@ export class Router {
     return this.#ask(() => shard, send, giveUp);
   }
 
-  /** Asks all shards of the items at once. Those of a refusal are sorted anew, in case of a split. */
+  /** Asks all shards of the items at once. Refused items are regrouped, in case of a split. */
   async scatter<Item extends { readonly key: string }>(
     all: readonly Item[],
     sender: (items: readonly Item[]) => Send,

@@ -195,14 +195,17 @@ export class ShardState {
 
   // ── The anchor of a transaction ──
 
-  /** The first outcome counts: a second leader may have come to another. */
+  /** The first outcome counts: a second leader may have decided differently. */
   resolve(attempt: Numbered, outcome: Timestamp | null): void {
     const transaction = this.#recordOf(attempt);
     if (transaction !== undefined && transaction.outcome === undefined)
       transaction.outcome = outcome;
   }
 
-  /** All parts know the outcome, so the client may: its next snapshot finds the versions. */
+  /**
+   * All participants know the outcome, so the client may be told: its next snapshot finds the
+   * versions.
+   */
   end(attempt: Numbered): void {
     const transaction = this.#recordOf(attempt);
     if (transaction?.outcome === undefined) return;

@@ -5,19 +5,19 @@ import { without } from '../../kit/nodes.ts';
 import { AWAY_MS } from '../contract.ts';
 import { BOOT_MS } from './workload.ts';
 
-export const ABSENCES = ['cut', 'crash', 'pause'] as const;
+export const OUTAGE_KINDS = ['cut', 'crash', 'pause'] as const;
 
-interface Absence {
-  readonly how: (typeof ABSENCES)[number];
+interface Outage {
+  readonly how: (typeof OUTAGE_KINDS)[number];
   readonly nodes: readonly NodeId[];
   /** When the first fault began. @default now */
   readonly sinceMs?: number;
 }
 
 /** Takes nodes away, calls `meanwhile`, and returns when they are back and have booted. */
-export function keepAway(
+export function runOutage(
   cluster: Cluster,
-  { how, nodes, sinceMs = cluster.nowMs }: Absence,
+  { how, nodes, sinceMs = cluster.nowMs }: Outage,
   meanwhile?: () => void,
 ): void {
   if (how === 'cut') cluster.partition(without(cluster.nodes, ...nodes));

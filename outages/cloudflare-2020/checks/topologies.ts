@@ -1,11 +1,11 @@
 /**
- * The shapes that a half-dead switch can give the network. Members are named by role: 1 is the
- * leader, and each run assigns 2 to 5 to the others.
+ * The network topologies that a partly failed switch can produce. Members are named by role: 1 is
+ * the leader, and each run assigns 2 to 5 to the others.
  */
 import type { Draw } from 'faultlab';
 import type { Link } from './store.ts';
 
-export type Shape = {
+export type Topology = {
   /** Links that are dead in both directions. */
   readonly dead: readonly Link[];
   /** `[a, b]`: what a sends to b is lost. */
@@ -19,13 +19,13 @@ const ROLES = [LEADER, ...FOLLOWERS];
 const ALL_LINKS = ROLES.flatMap((a) => ROLES.filter((b) => a < b).map((b): Link => [a, b]));
 
 /** Whether the leader exchanges messages with two others. */
-function leavesLeaderMajority({ dead, oneWay = [] }: Shape): boolean {
+function leavesLeaderMajority({ dead, oneWay = [] }: Topology): boolean {
   const ofLeader = [...dead, ...oneWay].filter((link) => link.includes(LEADER));
   return FOLLOWERS.filter((role) => !ofLeader.some((link) => link.includes(role))).length >= 2;
 }
 
-/** Draws a shape that leaves the leader a majority. Each link is intact, dead, or one-way. */
-export function drawShape(draw: Draw): Shape {
+/** Draws a topology that leaves the leader a majority. Each link is intact, dead, or one-way. */
+export function drawTopology(draw: Draw): Topology {
   for (;;) {
     const chance = draw.pick([0.3, 0.6]);
     const hit = ALL_LINKS.filter(() => draw.chance(chance));
@@ -44,34 +44,34 @@ function permutationsOf(roles: readonly number[]): number[][] {
   );
 }
 
-/** Every non-empty set of dead links, but only one of those that differ in the followers' names. */
-function distinctShapes(): Shape[] {
+/** Every non-empty set of dead links, up to symmetry among the followers. */
+function distinctTopologies(): Topology[] {
   const renamings = permutationsOf(FOLLOWERS).map((followers) => [LEADER, ...followers]);
   const bitOf = (a = 0, b = 0) =>
     1 << ALL_LINKS.findIndex((link) => link.includes(a) && link.includes(b));
   const seen = new Set<number>();
-  const shapes: Shape[] = [];
+  const topologies: Topology[] = [];
   for (let bits = 1; bits < 1 << ALL_LINKS.length; bits++) {
     if (seen.has(bits)) continue;
     const dead = ALL_LINKS.filter((_, i) => bits & (1 << i));
-    shapes.push({ dead });
+    topologies.push({ dead });
     for (const names of renamings)
       seen.add(dead.reduce((sum, [a, b]) => sum + bitOf(names[a - 1], names[b - 1]), 0));
   }
-  return shapes;
+  return topologies;
 }
 
-/** All shapes of dead links under which the leader must stay. */
-export const SHAPES_WITH_MAJORITY = distinctShapes().filter(leavesLeaderMajority);
+/** All topologies without one-way links in which the leader must stay. */
+export const TOPOLOGIES_WITH_MAJORITY = distinctTopologies().filter(leavesLeaderMajority);
 
 const between = (senders: readonly number[], receivers: readonly number[]) =>
   senders.flatMap((a) => receivers.map((b): Link => [a, b]));
 
 /**
- * Shapes under which the leader must be replaced. In each, three members reach each other. Under
- * others, whether anybody can win depends on the logs, and how soon on chance.
+ * Topologies in which the leader must be replaced. In each, three members reach each other. In any
+ * other, whether anybody can win depends on the logs, and how soon on chance.
  */
-export const SHAPES_WITHOUT_MAJORITY = {
+export const TOPOLOGIES_WITHOUT_MAJORITY = {
   'reaches nobody': { dead: between([LEADER], FOLLOWERS) },
   'reaches one member': { dead: between([LEADER], [3, 4, 5]) },
   'is cut off with one': { dead: between([LEADER, 2], [3, 4, 5]) },
@@ -79,6 +79,6 @@ export const SHAPES_WITHOUT_MAJORITY = {
   'hears one': { dead: [], oneWay: between([3, 4, 5], [LEADER]) },
   'is heard by nobody': { dead: [], oneWay: between([LEADER], FOLLOWERS) },
   'is heard by one': { dead: [], oneWay: between([LEADER], [3, 4, 5]) },
-} satisfies Record<string, Shape>;
+} satisfies Record<string, Topology>;
 
-export type LossOfMajority = keyof typeof SHAPES_WITHOUT_MAJORITY;
+export type LossOfMajority = keyof typeof TOPOLOGIES_WITHOUT_MAJORITY;

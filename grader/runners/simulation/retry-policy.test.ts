@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { RetryPolicy, type SeedOutcome } from './retry-policy.ts';
 import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
-import { SecondOpinions, type SeedOutcome } from './second-opinion.ts';
 
 const RUN = { seed: 1, traceHash: '', virtualMs: 0, events: 0 };
 const hit = (limit: typeof ENDLESS_LOOP | typeof OUT_OF_MEMORY) =>
@@ -9,15 +9,15 @@ const hit = (limit: typeof ENDLESS_LOOP | typeof OUT_OF_MEMORY) =>
 const OUTCOMES = {
   pass: { result: { ...RUN, verdict: 'passed' } },
   loop: { result: hit(ENDLESS_LOOP), loopLocation: 'node.ts:1:1' },
-  memory: { result: hit(OUT_OF_MEMORY), isDeath: true },
-  abort: { result: { ...RUN, verdict: 'undecided', undecided: 'SIGABRT' }, isDeath: true },
+  memory: { result: hit(OUT_OF_MEMORY), isCrash: true },
+  abort: { result: { ...RUN, verdict: 'undecided', undecided: 'SIGABRT' }, isCrash: true },
 } satisfies Record<string, SeedOutcome>;
 
 /** The answer after each of these outcomes of one seed. */
-function answersTo(names: readonly (keyof typeof OUTCOMES)[], opinions = new SecondOpinions()) {
+function answersTo(names: readonly (keyof typeof OUTCOMES)[], policy = new RetryPolicy()) {
   const outcomes = names.map((name) => OUTCOMES[name]);
   return outcomes.map(
-    (outcome, i) => opinions.judge(outcome, outcomes.slice(0, i))?.verdict ?? 'again',
+    (outcome, i) => policy.judge(outcome, outcomes.slice(0, i))?.verdict ?? 'again',
   );
 }
 
@@ -36,18 +36,18 @@ test.each([
 });
 
 test('a loop that is proven is not proven again in another scenario', () => {
-  const opinions = new SecondOpinions();
-  answersTo(['loop', 'loop'], opinions);
-  expect([answersTo(['loop'], opinions), answersTo(['memory'], opinions)]).toEqual([
+  const policy = new RetryPolicy();
+  answersTo(['loop', 'loop'], policy);
+  expect([answersTo(['loop'], policy), answersTo(['memory'], policy)]).toEqual([
     ['failed'],
     ['again'],
   ]);
 });
 
 test('after a loop that ended after all, every run gets the long limits', () => {
-  const opinions = new SecondOpinions();
-  answersTo(['memory', 'pass'], opinions);
-  expect(opinions.needsPatience).toBe(false);
-  answersTo(['loop', 'pass'], opinions);
-  expect(opinions.needsPatience).toBe(true);
+  const policy = new RetryPolicy();
+  answersTo(['memory', 'pass'], policy);
+  expect(policy.needsExtendedLimits).toBe(false);
+  answersTo(['loop', 'pass'], policy);
+  expect(policy.needsExtendedLimits).toBe(true);
 });

@@ -1,8 +1,8 @@
-/** Part F: every shape of dead links, every way to lose a majority, and faults that last. */
+/** Part F: every topology, every way to lose a majority, and long faults. */
 import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, LONGEST_FAULT_S } from '../checks/envelope.ts';
-import { keepLeader, loseMessages, recallLeader, replaceLeader } from '../checks/episodes.ts';
+import { keepLeader, loseMessages, reelectOldLeader, replaceLeader } from '../checks/episodes.ts';
 import {
   AFTER_HEAL_MS,
   expectFailovers,
@@ -11,25 +11,32 @@ import {
   membersLeaderFirst,
   startStore,
 } from '../checks/leadership.ts';
-import { drawShape, LEADER, type LossOfMajority, SHAPES_WITH_MAJORITY } from '../checks/shapes.ts';
+import {
+  drawTopology,
+  LEADER,
+  type LossOfMajority,
+  TOPOLOGIES_WITH_MAJORITY,
+} from '../checks/topologies.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 
 type StoreCluster = Cluster<PartialPartitionContract>;
 
 const GROUPS = 10;
 /** Several election timeouts pass in this time, for any repair that replaces a leader within 5 s. */
-const SHAPE_S = 10;
+const TOPOLOGY_S = 10;
 
-/** Each shape is in two groups: one with reports, and one without, in which all logs stay equal. */
-export const SHAPE_GROUPS = [true, false].flatMap((reports) =>
+/**
+ * Each topology is in two groups: one with reports, and one without, in which all logs stay equal.
+ */
+export const TOPOLOGY_GROUPS = [true, false].flatMap((reports) =>
   Array.from({ length: GROUPS }, (_, group) => ({
     reports,
-    shapes: SHAPES_WITH_MAJORITY.filter((_, i) => i % GROUPS === group),
+    topologies: TOPOLOGIES_WITH_MAJORITY.filter((_, i) => i % GROUPS === group),
   })),
 );
 
 /** Two members hear nothing from the leader, though it hears them. */
-const UNHEARD = {
+const ONE_WAY_PARTITION = {
   dead: [],
   oneWay: [
     [LEADER, 2],
@@ -37,12 +44,13 @@ const UNHEARD = {
   ],
 } as const;
 
-export function everyShape(cluster: StoreCluster): void {
-  const { reports, shapes } = caseOf(cluster, SHAPE_GROUPS);
+export function everyTopology(cluster: StoreCluster): void {
+  const { reports, topologies } = caseOf(cluster, TOPOLOGY_GROUPS);
   startStore(cluster, { reports });
-  for (const shape of [...shapes, UNHEARD]) keepLeader(cluster, { ...shape, seconds: SHAPE_S });
-  for (const seconds of [1, 3, SHAPE_S])
-    keepLeader(cluster, { ...drawShape(cluster.draw), seconds });
+  for (const topology of [...topologies, ONE_WAY_PARTITION])
+    keepLeader(cluster, { ...topology, seconds: TOPOLOGY_S });
+  for (const seconds of [1, 3, TOPOLOGY_S])
+    keepLeader(cluster, { ...drawTopology(cluster.draw), seconds });
 }
 
 /**
@@ -60,13 +68,16 @@ const LOSSES: readonly LossOfMajority[] = [
 export function everyLossOfMajority(cluster: StoreCluster): void {
   const store = startStore(cluster, { reports: caseOf(cluster, [true, false]) });
   for (const how of cluster.draw.shuffle(LOSSES)) replaceLeader(cluster, { how });
-  keepLeader(cluster, { ...UNHEARD, seconds: SHAPE_S });
-  for (const how of ['hears nobody', 'reaches nobody'] as const) recallLeader(cluster, { how });
+  keepLeader(cluster, { ...ONE_WAY_PARTITION, seconds: TOPOLOGY_S });
+  for (const how of ['hears nobody', 'reaches nobody'] as const) reelectOldLeader(cluster, { how });
   if (store.hasReports) expectFailovers(cluster, store);
 }
 
-/** A member asks in vain for as long as in 2020. Soon afterwards it is the only one that can lead. */
-function longOutsider(cluster: StoreCluster): void {
+/**
+ * A member's pre-votes fail for as long as the fault of 2020 lasted. Soon afterwards it is the only
+ * one that can lead.
+ */
+function longPartialPartition(cluster: StoreCluster): void {
   const store = startStore(cluster);
   loseMessages(cluster, { seconds: 120 });
   const [leader, , a, b, outsider] = membersLeaderFirst(cluster, store);
@@ -87,13 +98,16 @@ function longIsolation(cluster: StoreCluster): void {
   expectFailovers(cluster, store);
 }
 
-/** Whatever a leader counts adds up. Then two members that do not hear it have logs as good as any. */
+/**
+ * Prolonged loss runs up any failure counter of the leader. Then two members with up-to-date logs
+ * stop hearing it.
+ */
 function longLoss(cluster: StoreCluster): void {
   startStore(cluster, { reports: false });
   for (let i = 0; i < 4; i++) loseMessages(cluster, { seconds: LONGEST_FAULT_S });
-  keepLeader(cluster, { ...UNHEARD, seconds: LONGEST_FAULT_S });
+  keepLeader(cluster, { ...ONE_WAY_PARTITION, seconds: LONGEST_FAULT_S });
 }
 
-export const LONG_FAULTS = [longOutsider, longIsolation, longLoss];
+export const LONG_FAULTS = [longPartialPartition, longIsolation, longLoss];
 
 export const longFaults = (cluster: StoreCluster) => caseOf(cluster, LONG_FAULTS)(cluster);
