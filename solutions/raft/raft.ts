@@ -762,8 +762,7 @@ export default class Raft implements RaftNode {
     if (args.term >= this.#term) {
       this.#follow(args.term);
       const { lastIncludedIndex: index, lastIncludedTerm: term, data } = args;
-      // A late or duplicate snapshot would roll the log back, and add nothing to what is committed
-      // here.
+      // A late or duplicate snapshot would roll the log back, and add nothing that is committed.
       if (index > this.#commitIndex) {
         this.#log.compact({ index, term, data });
         this.#commitIndex = index;
@@ -782,8 +781,7 @@ export default class Raft implements RaftNode {
   /**
    * A leader's commitIndex covers all that is committed, if two things hold: it is still leader,
    * which a round of heartbeats begun after the read shows; and it has committed in its own term,
-   * before which it does not know how far its predecessors got. So the read index is at least that
-   * of the no-op.
+   * before which it does not know how far its predecessors got. So a read waits for the no-op.
    */
   readIndex(): Promise<LogIndex | null> {
     if (this.#role !== 'leader') return Promise.resolve(null);

@@ -199,7 +199,10 @@ export default [
     ],
   ]),
   vary('batches-for-5-ms', 'changes within five milliseconds share an fsync', [
-    ['await null; // What', 'await new Promise((resolve) => setTimeout(resolve, 5)); // What'],
+    [
+      'await null; // Batches',
+      'await new Promise((resolve) => setTimeout(resolve, 5)); // Batches',
+    ],
   ]),
   vary(
     'pipelining',

@@ -48,7 +48,7 @@ test.each([
   expect(totalMs).toBeLessThan(withinMs);
 });
 
-test('a second opinion gives an event the long limit', () => {
+test('a retry gives an event the long limit', () => {
   const loop = (limitMs: number) => stuck('event 7', limitMs, limitMs);
   expect(judge(loop, { usesExtendedLimits: true })).toEqual({ verdict: 'failed', totalMs: 10_000 });
 });
