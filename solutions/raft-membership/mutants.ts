@@ -253,6 +253,14 @@ export default defineMutants([
     replace:
       'return quorumValue(this.#log.configurationAt(this.#server.commitIndex()).configuration, (id)',
   }),
+  raft('no-vote-for-supposed-learner', {
+    bug: 'A server refuses a candidate that is only a learner in its own configuration.',
+    killedBy: 'B3',
+    find: 'const voteGranted = args.term === this.#term && isFree',
+    replace: `const { configuration } = this.#log.latest;
+    const isLearner = configuration.learners.includes(args.candidateId) && !isVoter(configuration, args.candidateId);
+    const voteGranted = !isLearner && args.term === this.#term && isFree`,
+  }),
 
   // ── Part C: joint consensus ───────────────────────────────────────────────────────────────────
   quorum('jumps-to-the-new-voters', {
@@ -308,6 +316,12 @@ export default defineMutants([
     replace:
       '    if (isJoint(configuration) && index < this.#noopIndex) return;\n    if (isJoint(configuration))\n',
   }),
+  raft('demoted-old-voter-omits-own-vote', {
+    bug: 'A candidate that is among the learners does not count its own vote, even as an old voter.',
+    killedBy: 'C3',
+    find: 'new Set([id])',
+    replace: 'new Set(latest.configuration.learners.includes(id) ? [] : [id])',
+  }),
 
   // ── Part D: snapshots ─────────────────────────────────────────────────────────────────────────
   raft('snapshot-has-the-latest', {
@@ -349,6 +363,13 @@ export default defineMutants([
     killedBy: 'D1',
     find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
     replace: '    this.#snapshot = snapshot;\n    this.#latest = snapshot;\n  }\n}',
+  }),
+  raft('install-overrides-later-configuration', {
+    bug: 'A snapshot from the leader sets the configuration, although the entries after it have a later one.',
+    killedBy: 'D2',
+    find: '      this.#restore(this.#log.snapshot);',
+    replace:
+      '      Object.assign(this.#log.latest, { index, configuration });\n      this.#restore(this.#log.snapshot);',
   }),
   raft('received-snapshot-not-saved', {
     bug: 'A snapshot from the leader reaches the disk only with the next entry or term.',
@@ -398,6 +419,13 @@ export default defineMutants([
     find: '    this.#send(to, progress);',
     replace: '    this.#continueTransfer(to, { ...progress, matchIndex: Infinity });',
   }),
+  leader('handover-at-commit-index', {
+    bug: 'A target that has all committed entries is told to campaign, although the log has more.',
+    killedBy: 'E1',
+    find: '    this.#send(to, progress);',
+    replace: `    if (progress.matchIndex < this.#server.commitIndex()) this.#send(to, progress);
+    else this.#continueTransfer(to, { ...progress, matchIndex: Infinity });`,
+  }),
   raft('commands-during-a-transfer', {
     bug: 'The leader takes commands during a transfer, so the target never catches up.',
     killedBy: 'E1',
@@ -417,6 +445,13 @@ export default defineMutants([
     common: true,
     find: 'TRANSFER_MS = 600',
     replace: 'TRANSFER_MS = Infinity',
+  }),
+  leader('transfer-timeout-waits-for-catch-up', {
+    bug: 'A transfer is given up only if its target has caught up.',
+    killedBy: 'E2',
+    find: 'nowMs > (this.#transfer?.untilMs ?? Infinity)',
+    replace:
+      'nowMs > this.#transfer?.untilMs && this.#followers.get(this.#transfer.to)?.matchIndex === this.#log.lastIndex',
   }),
   leader('removed-server-replies', {
     bug: 'A leader steps down for the term in a late reply of a server that it has removed.',

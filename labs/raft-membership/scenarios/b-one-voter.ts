@@ -115,9 +115,11 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
         cluster.note(`${fourth} does not hear that it becomes a voter`);
         cluster.crash(operator.awaitStable(others));
       } else {
+        const knowsLearners = caseOf(cluster, [false, false, true, true]);
+        if (knowsLearners) addSparesAsLearners(cluster);
         const absent = anyFollower(cluster, operator.commit());
         const others = cutOff(cluster, [absent]);
-        cluster.note(`${absent} does not hear of ${fourth} and ${fifth}`);
+        cluster.note(`${absent} does not hear that ${fourth} and ${fifth} become voters`);
         for (const node of [fourth, fifth]) operator.change(promoting(cluster, node), others);
         crashAll(cluster, without(operator.founders, absent));
       }

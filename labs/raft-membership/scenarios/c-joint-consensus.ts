@@ -29,6 +29,7 @@ const CRASHES = [
   'one has left',
   'only the new are joint',
 ] as const;
+const OLD_VOTER_ROLES = ['demoted', 'outgoing', 'staying'] as const;
 
 /** Begins to replace the founders by the spare servers, and lets all but the leader stay joint. */
 function stallInJoint(cluster: RaftCluster, except?: NodeId): NodeId {
@@ -62,6 +63,25 @@ function replaceVotersInARow(cluster: RaftCluster): void {
   // Each half of a joint configuration may be a single voter.
   operator.change({ voters: [last], learners: without(cluster.nodes, last) });
   operator.change(votersOnly(cluster.nodes));
+}
+
+/** One of two old voters alone has the joint configuration. It must win, and needs its own vote. */
+function dependOnOldVoter(cluster: RaftCluster, role: (typeof OLD_VOTER_ROLES)[number]): void {
+  const operator = operatorOf(cluster);
+  const voters = operator.committed.voters.slice(0, 2);
+  const incoming = without(cluster.nodes, ...voters).slice(0, 1);
+  operator.change({ voters, learners: incoming });
+  loseConfigurations(cluster, ({ oldVoters }) => isSameSet(oldVoters, voters));
+  const leader = operator.beginChange((self) => ({
+    voters: [...(role === 'staying' ? [self] : without(voters, self)), ...incoming],
+    learners: role === 'demoted' ? [self] : [],
+  }));
+  cluster.run(60);
+  cluster.note(`only the ${role} voter ${leader} has the joint configuration`);
+  cluster.crash(leader);
+  cluster.filter(undefined);
+  cluster.restart(leader);
+  operator.awaitStable();
 }
 
 export const jointConsensus: readonly Scenario<RaftContract>[] = [
@@ -147,6 +167,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
       operator.awaitStable();
       restartAll(cluster);
       expectStableLeader(cluster);
+      dependOnOldVoter(cluster, caseOf(cluster, OLD_VOTER_ROLES));
     },
   },
   {

@@ -107,6 +107,39 @@ function loseSnapshotsToLearner(cluster: RaftCluster): void {
   operator.change(votersOnly(cluster.nodes));
 }
 
+/** A follower gets a command and a configuration, both uncommitted, and then a snapshot of the first. */
+function sendSnapshotOfPrefix(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const { appliedIndex } = observedOf(cluster);
+  const leader = operator.commit();
+  const { voters } = operator.committed;
+  const [follower = '', removed = ''] = without(voters, leader);
+  const index = appliedIndex.get(leader) ?? 0;
+  const delayMs = 1000;
+  const heartbeatsEndMs = cluster.nowMs + delayMs - 50;
+  let isConfigurationSent = false;
+  cluster.filter((m) => {
+    if (m.kind !== 'request') return undefined;
+    if (m.from !== leader) return 'drop';
+    if (m.method !== 'appendEntries') return m.to === follower ? delayMs : undefined;
+    const { entries, leaderCommit } = m.body;
+    if (m.to !== follower) return entries.length > 0 && !isConfigurationSent ? 'drop' : undefined;
+    // The follower would ignore the snapshot if it knew that the command is committed.
+    if (entries.length === 0) return cluster.nowMs < heartbeatsEndMs ? undefined : 'drop';
+    isConfigurationSent ||= entries.some(({ configuration }) => configuration);
+    return leaderCommit > index ? 'drop' : delayMs;
+  });
+  operator.propose(leader);
+  cluster.run(20);
+  operator.requestChange(leader, votersOnly(without(voters, removed)));
+  cluster.runUntil(() => (appliedIndex.get(leader) ?? 0) > index, delayMs);
+  operator.snapshot(leader, index + 1);
+  cluster.note(`two entries, and then a snapshot of the first, are late at ${follower}`);
+  cluster.run(2 * delayMs);
+  cluster.filter(undefined);
+  operator.commit();
+}
+
 export const snapshots: readonly Scenario<RaftContract>[] = [
   {
     id: 'D1',
@@ -149,6 +182,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       replaceLongerLog(cluster);
       crashAfterReceiving(cluster);
       loseSnapshotsToLearner(cluster);
+      sendSnapshotOfPrefix(cluster);
     },
   },
   {

@@ -14,6 +14,24 @@ const TARGETS = ['up to date', 'behind', 'under load'] as const;
 /** A reply matters after the transfer is given up, and before its call times out. */
 const REPLY_DELAYS_MS = [900, 1400];
 
+/** The target has all committed entries, and a timeoutNow would overtake the one that it lacks. */
+function transferWithEntryInFlight(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const leader = operator.commit();
+  const to = anyFollower(cluster, leader);
+  // The leader has to hear first that the target is up to date.
+  cluster.run(50);
+  cluster.filter((m) => {
+    if (m.kind !== 'request') return m.to === leader && m.from !== to ? 40 : undefined;
+    const hasEntries = m.method === 'appendEntries' && m.body.entries.length > 0;
+    return hasEntries && m.to === to ? 40 : undefined;
+  });
+  operator.propose(leader);
+  cluster.note(`the last entry of ${leader} is still on its way to ${to}`);
+  expectTransfer(cluster, leader, to);
+  cluster.filter(undefined);
+}
+
 /** The target of a transfer begins a term, and is removed before its replies tell the leader of it. */
 function removeTarget(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
@@ -69,6 +87,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
         expectTransfer(cluster, leader, to);
         isLoaded = false;
       }
+      transferWithEntryInFlight(cluster);
       operator.commit();
     },
   },
@@ -85,7 +104,8 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       const leader = operator.commit();
       const to = anyFollower(cluster, leader);
       cluster.crash(to);
-      operator.requestTransfer(leader, to);
+      const isBehind = caseOf(cluster, [false, false, true, true]);
+      operator.requestTransfer(isBehind ? operator.commit() : leader, to);
       operator.commit();
       cluster.restart(to);
       operator.commit();
