@@ -1,6 +1,6 @@
 /** Reads the roster for a command, formats its summary, and turns its errors into usage errors. */
 import { existsSync } from 'node:fs';
-import type { Place } from '../../grader/course/locate.ts';
+import type { SearchedFolder } from '../../grader/course/locate.ts';
 import {
   type RosterOptions as ReadOptions,
   type Roster,
@@ -128,8 +128,8 @@ export function requireHandIns(path: string, { students, location }: Roster): vo
 
 const PLACES_MAX = 5;
 
-function describePlace({ path, items, trouble }: Place): string {
+function describePlace({ path, items, openError }: SearchedFolder): string {
   const contents =
     items.length > 0 ? `has ${abbreviateList(items.map(({ name }) => name))}` : 'has nothing else';
-  return `${JSON.stringify(sanitizeLine(displayPath(path)))} ${trouble ?? contents}`;
+  return `${JSON.stringify(sanitizeLine(displayPath(path)))} ${openError ?? contents}`;
 }

@@ -65,32 +65,37 @@ async function runAndReport(ui: Ui, lab: Lab, options: MutationOptions): Promise
   for (const program of selectPrograms(programs, options)) {
     const all = program.files.flatMap(mutationsIn);
     mutantCount += all.length;
-    const open = all.filter(({ key }) => options.recheck || !explained.has(key));
-    const mutations = open.filter(({ key }) => !(options.skipKilled && cache.killerOf(key)));
-    const own: MutationResult[] = [];
+    const candidateMutations = all.filter(({ key }) => options.recheck || !explained.has(key));
+    const mutations = candidateMutations.filter(
+      ({ key }) => !(options.skipKilled && cache.killerOf(key)),
+    );
+    const programResults: MutationResult[] = [];
     const status = new StatusLine();
     const onResult = (result: MutationResult) => {
-      own.push(result);
-      const survivorCount = own.filter(isSurvivor).length;
-      status.show(() => `${own.length}/${mutations.length} mutants, ${survivorCount} not killed`);
+      programResults.push(result);
+      const survivorCount = programResults.filter(isSurvivor).length;
+      status.show(
+        () => `${programResults.length}/${mutations.length} mutants, ${survivorCount} not killed`,
+      );
     };
     ui.err(`${lab.title}, ${program.name}: ${mutations.length} mutants to run`);
     await mutate({ lab, program, mutations, cache, seedsMax: options.firstSeeds, onResult });
     status.clear();
-    const survivors = own.filter(isSurvivor);
+    const survivors = programResults.filter(isSurvivor);
     const unexplained = survivors.filter(({ mutation }) => !explained.has(mutation.key));
     const counts = {
-      killed: own.filter(({ outcome }) => outcome.verdict === 'killed').length,
-      'killed last time': open.length - mutations.length,
-      'do not compile': own.filter(({ outcome }) => outcome.verdict === 'invalid').length,
-      explained: all.length - open.length + survivors.length - unexplained.length,
+      killed: programResults.filter(({ outcome }) => outcome.verdict === 'killed').length,
+      'killed last time': candidateMutations.length - mutations.length,
+      'do not compile': programResults.filter(({ outcome }) => outcome.verdict === 'invalid')
+        .length,
+      explained: all.length - candidateMutations.length + survivors.length - unexplained.length,
       unexplained: unexplained.length,
     };
     const words = Object.entries(counts).flatMap(([what, n]) => (n > 0 ? `${n} ${what}` : []));
     ui.out([`${program.name}: ${all.length} mutants`, ...words].join(', '));
     unexplained.sort((a, b) => all.indexOf(a.mutation) - all.indexOf(b.mutation));
     if (unexplained.length > 0) ui.out('', ...unexplained.flatMap(survivorLines), '');
-    results.push(...own);
+    results.push(...programResults);
   }
 
   const stale = staleLines(entries, programs, results).map((line) => `${path}:${line}`);

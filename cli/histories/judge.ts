@@ -1,13 +1,13 @@
 /** Reads one file and judges it. This is `lab check-history` without its time and memory limits. */
 import { basename } from 'node:path';
+import { checkRequestOfFile } from '../../grader/checkers/check-request.ts';
 import { type Claim, isTransactionClaim } from '../../grader/checkers/claim.ts';
 import { ModelError } from '../../grader/checkers/define-model.ts';
 import { HistoryError } from '../../grader/checkers/formats/form.ts';
 import { HistoryReader } from '../../grader/checkers/formats/read.ts';
 import { transactionCompactor } from '../../grader/checkers/formats/transactions.ts';
 import { MalformedHistory } from '../../grader/checkers/history.ts';
-import { judgeQuestion } from '../../grader/checkers/judge.ts';
-import { questionOfFile } from '../../grader/checkers/question.ts';
+import { judgeRequest } from '../../grader/checkers/judge.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { plural, wrap, wrapIndented } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -57,7 +57,7 @@ async function judge(
     onProgress,
   );
   onProgress(`checking ${plural(question.recorded, 'operation')}`);
-  const judgement = judgeQuestion(question);
+  const judgement = judgeRequest(question);
   const { verdict, summary, lines } = judgement;
   const { fields, notes } =
     question.type === 'transactions'
@@ -95,7 +95,7 @@ async function read(file: string, given: Claim, onProgress: OnProgress) {
     ? restrictToProvableLevels(given, operations)
     : { claim: given, limitation: undefined };
   const progress = { onProgress: percentReporter(onProgress) };
-  const question = questionOfFile(operations, { ...claim, showTime, ...progress }, reader);
+  const question = checkRequestOfFile(operations, { ...claim, showTime, ...progress }, reader);
   return { question, limitation, times, annotations };
 }
 

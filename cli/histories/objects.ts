@@ -1,9 +1,10 @@
 /** Reports the verdict on a history of single objects: registers, stores, locks and collections. */
+
+import type { CheckRequest } from '../../grader/checkers/check-request.ts';
 import { isOneOf, MODELS_WITH_INITIAL } from '../../grader/checkers/claim.ts';
 import type { Recording } from '../../grader/checkers/formats/recording.ts';
 import { type Operation, precedes } from '../../grader/checkers/history.ts';
 import type { Evidence, Judgement } from '../../grader/checkers/judgement.ts';
-import type { CheckRequest } from '../../grader/checkers/question.ts';
 import type { CheckHistoryOptions, HistoryReport } from './request.ts';
 
 const LIMIT_ADVICE = {
@@ -15,12 +16,12 @@ const LIMIT_ADVICE = {
 const JSON_VERDICTS = { ok: 'ok', violated: 'illegal', undecided: 'undecided' };
 
 export function reportObjects(
-  question: CheckRequest,
+  request: CheckRequest,
   { verdict, grounds }: Judgement<Evidence>,
   options: CheckHistoryOptions & Pick<Recording, 'times'>,
 ): HistoryReport {
   const common = { verdict: JSON_VERDICTS[verdict] };
-  const operations = question.history.length;
+  const operations = request.history.length;
   if (grounds.type === 'limit') {
     const { why, steps } = grounds;
     if (steps === 0) return { fields: { ...common, why }, notes: [] };
@@ -45,15 +46,15 @@ export function reportObjects(
     isOneOf(MODELS_WITH_INITIAL, options.model);
   return {
     fields: { ...common, key, pattern, sentence, legalIf, lines },
-    notes: [...whereToLook, ...(mayBeInitial ? suggestInitial(question, culprit) : [])],
+    notes: [...whereToLook, ...(mayBeInitial ? suggestInitial(request, culprit) : [])],
   };
 }
 
 /** A value that nobody wrote may be the initial value, unless a write had already replaced it. */
-function suggestInitial(question: CheckRequest, read: Operation): string[] {
-  if (question.type !== 'objects') return [];
-  const { model } = question.claim;
-  const isReplaced = question.history.some(
+function suggestInitial(request: CheckRequest, read: Operation): string[] {
+  if (request.type !== 'objects') return [];
+  const { model } = request.claim;
+  const isReplaced = request.history.some(
     (other) =>
       other.outcome === 'ok' &&
       precedes(other, read) &&

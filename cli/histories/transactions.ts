@@ -1,8 +1,9 @@
 /** Reports the verdict on a transaction history, for an isolation level or a weak model. */
+
+import type { CheckRequest } from '../../grader/checkers/check-request.ts';
 import { TRANSACTION_LEVELS, type TransactionClaim } from '../../grader/checkers/claim.ts';
 import type { RawOperation } from '../../grader/checkers/formats/recording.ts';
 import type { Evidence, Judgement, TransactionEvidence } from '../../grader/checkers/judgement.ts';
-import type { CheckRequest } from '../../grader/checkers/question.ts';
 import type { TransactionHistory } from '../../grader/checkers/transactions/check.ts';
 import { anomaliesForbiddenBy, type Level } from '../../grader/checkers/transactions/levels.ts';
 import { isWeak, type WeakModel } from '../../grader/checkers/weak/models.ts';

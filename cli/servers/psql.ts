@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { plural } from '../../grader/results/text.ts';
-import { besideClients } from '../../grader/servers/network/namespaces.ts';
+import { inClientNamespace } from '../../grader/servers/network/namespaces.ts';
 import type { SqlResult } from '../../grader/servers/systems/postgres/api.ts';
 import { findBinFolders } from '../../grader/servers/systems/postgres/bin-folders.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -33,7 +33,7 @@ export async function openPsql(
   }
   const args = ['-h', host ?? '127.0.0.1', '-p', `${node.port}`, '-U', 'postgres', ...options];
   const direct = { file: psql, args };
-  const command = host ? besideClients(cluster.pid, direct) : direct;
+  const command = host ? inClientNamespace(cluster.pid, direct) : direct;
   const child = spawn(command.file, command.args, {
     stdio: 'inherit',
     env: {

@@ -55,7 +55,7 @@ export async function noOpPrograms(
 
 /** The nodes of an outage are given, so its no-ops are repairs whose methods do nothing. */
 async function noOpRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle) {
-  const repairThat = (answer: string) =>
+  const stubRepair = (answer: string) =>
     bundle(
       shipped.map((file) => {
         const text = readText(join(solutionFolder(slug), file));
@@ -65,8 +65,8 @@ async function noOpRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle)
       }),
     );
   return {
-    'does nothing': await repairThat('() => undefined'),
-    'agrees to all': await repairThat('() => true'),
+    'does nothing': await stubRepair('() => undefined'),
+    'agrees to all': await stubRepair('() => true'),
   };
 }
 
@@ -76,8 +76,8 @@ function noOpNodes(
   solution: LoadedBundle,
 ): Record<string, LoadedBundle> {
   const programs: Record<string, string> = {
-    'does nothing': nodesThat('() => undefined', lab),
-    'never answers': nodesThat('() => new Promise(() => {})', lab),
+    'does nothing': stubNodes('() => undefined', lab),
+    'never answers': stubNodes('() => new Promise(() => {})', lab),
     'remembers nothing': wrapBundle(solution, `{ around: ${withEmptyDisk} }`),
     'sends nothing': wrapBundle(solution, `{ around: ${withoutNetwork} }`),
   };
@@ -100,7 +100,7 @@ const MISSING_RESOURCE: Readonly<Record<string, Resource>> = {
 };
 
 /** A bundle whose nodes have all methods of the lab, and nothing else. */
-function nodesThat(answer: string, { methods }: SimulatedLab): string {
+function stubNodes(answer: string, { methods }: SimulatedLab): string {
   const classWith = (names: readonly string[]) =>
     `class { ${names.map((name) => `${name} = ${answer};`).join(' ')} }`;
   const program = Array.isArray(methods)

@@ -34,7 +34,7 @@ export interface ProgramFailure {
   readonly seeds: number;
   readonly badSeeds: readonly [BadSeed, ...BadSeed[]];
   /** Why the program may fail it. Without an exemption, the failure is a false positive. */
-  readonly excuse: string | undefined;
+  readonly exemption: string | undefined;
 }
 
 export async function checkSoundness(
@@ -64,10 +64,10 @@ export async function checkSoundness(
       const [first, ...rest] = failures;
       if (first === undefined) continue;
       const isUndecided = failures.some(({ verdict }) => verdict === 'undecided');
-      const excuse = isUndecided ? undefined : mayFail[scenario];
+      const exemption = isUndecided ? undefined : mayFail[scenario];
       const badSeeds = [first, ...rest] as const;
-      const failure = { program: name, scenario, seeds, badSeeds, excuse };
-      if (excuse === undefined) falsePositives.push(failure);
+      const failure = { program: name, scenario, seeds, badSeeds, exemption };
+      if (exemption === undefined) falsePositives.push(failure);
       onFailure?.(failure);
     }
   });
@@ -75,9 +75,9 @@ export async function checkSoundness(
 }
 
 export function describeFailure(failure: ProgramFailure): string {
-  const { program, scenario, seeds, badSeeds, excuse } = failure;
+  const { program, scenario, seeds, badSeeds, exemption } = failure;
   const [{ ruleId, evidence }] = badSeeds;
   const examples = badSeeds.slice(0, SEEDS_SHOWN).map(({ seed }) => seed);
   const count = `${badSeeds.length}/${seeds} seeds (${examples.join(' ')})`;
-  return `${program} fails ${scenario} with ${count}, ${ruleId}: ${excuse ?? evidence.slice(0, EVIDENCE_CHARS_MAX)}`;
+  return `${program} fails ${scenario} with ${count}, ${ruleId}: ${exemption ?? evidence.slice(0, EVIDENCE_CHARS_MAX)}`;
 }

@@ -98,7 +98,7 @@ function fieldsOf(model: unknown): readonly string[] {
  * Rejects misspelt or ignored fields, which would silently change what is checked. @throws
  * {TypeError}
  */
-export function requireClaim(claim: Claim): void {
+export function validateClaim(claim: Claim): void {
   const problem = problemWith(Object(claim));
   if (problem !== undefined) throw new TypeError(`in the claim, ${problem}`);
 }
@@ -111,11 +111,11 @@ function problemWith(claim: Readonly<Record<string, unknown>>): string | undefin
   if (consistency !== undefined && !isOneOf(levels, consistency))
     return badField('consistency', consistency, `${levels.join(', ') || 'none'} for this model`);
   const fields = fieldsOf(model);
-  const stray = Object.keys(claim).find(
+  const unknownField = Object.keys(claim).find(
     (name) => !fields.includes(name) && (claim[name] ?? null) !== null,
   );
-  if (stray !== undefined)
-    return `${quote(stray)} has no meaning for this model; expected ${fields.join(', ')}`;
+  if (unknownField !== undefined)
+    return `${quote(unknownField)} has no meaning for this model; expected ${fields.join(', ')}`;
   if (stepsMax !== undefined && !(typeof stepsMax === 'number' && stepsMax >= 0))
     return badField('stepsMax', stepsMax, 'a number of at least 0');
   if (total !== undefined && !Number.isSafeInteger(total))

@@ -151,15 +151,15 @@ function guardKey(keyOf: (input: unknown) => unknown) {
 }
 
 /** Looking for a mutation doubles the cost of a step, so later steps are only sampled. */
-const STEPS_ALWAYS_WATCHED = 2000;
-const WATCH_EVERY_STEPS = 32;
+const STEPS_ALWAYS_CHECKED = 2000;
+const CHECK_EVERY_STEPS = 32;
 
 function guardStep(step: AnyModel['step'], initial: unknown): AnyModel['step'] {
   const mayBeBoolean = initial === null || typeof initial === 'boolean';
   let steps = 0;
   return (state, input, output) => {
-    const isWatched = ++steps <= STEPS_ALWAYS_WATCHED || steps % WATCH_EVERY_STEPS === 0;
-    const before = isWatched ? structuralKey(state) : undefined;
+    const checksMutation = ++steps <= STEPS_ALWAYS_CHECKED || steps % CHECK_EVERY_STEPS === 0;
+    const before = checksMutation ? structuralKey(state) : undefined;
     const refuse = (what: string, advice: string, cause?: unknown): never => {
       const answer = output === undefined ? 'undefined (no answer)' : quote(output);
       const call = `the input ${quote(input)} and the output ${answer}`;
@@ -172,7 +172,7 @@ function guardStep(step: AnyModel['step'], initial: unknown): AnyModel['step'] {
       if (error instanceof ModelError) throw error;
       refuse('threw', `the error is ${error}`, error);
     }
-    if (isWatched && structuralKey(state) !== before)
+    if (checksMutation && structuralKey(state) !== before)
       refuse('changed the state that it was given', 'return a changed copy instead');
     if (next instanceof Promise) refuse('returned a promise', 'a step must not be async');
     if (typeof next === 'boolean' && !mayBeBoolean)

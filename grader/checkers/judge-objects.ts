@@ -63,7 +63,7 @@ export function judgeInvariant<Input, Output>(
   if (result.verdict === 'ok') return { ...result, lines: [], grounds: { type: 'held' } };
   if (result.verdict === 'undecided') return undecided(result.why, 0);
   const contradiction = explainProof({ model: workload, formatTime: showTime }, result.proof);
-  return violated(groundsOf(result.key, contradiction), width, workload.broken);
+  return violated(evidenceOf(result.key, contradiction), width, workload.broken);
 }
 
 const linearizable: Judge = (history, claim) => {
@@ -86,7 +86,7 @@ const linearizable: Judge = (history, claim) => {
   }
   const longestOrder = () => result.proof?.longestOrder ?? longestOrderOf(model, result.operations);
   return violated(
-    { ...groundsOf(key, explainViolation(model, result, claim)), longestOrder },
+    { ...evidenceOf(key, explainViolation(model, result, claim)), longestOrder },
     width,
   );
 };
@@ -141,7 +141,7 @@ export function undecided(
   return { verdict: 'undecided', summary: `undecided: ${why}`, lines: [], grounds };
 }
 
-function groundsOf<Input, Output>(
+function evidenceOf<Input, Output>(
   key: string,
   { core: { operations, culprit }, ...explanation }: Contradiction<Input, Output>,
 ): EvidenceOfType<'contradiction', Input, Output> {

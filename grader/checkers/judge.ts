@@ -4,6 +4,7 @@
  * rule keeps other layers from calling a checker directly.
  */
 import { plural } from '../results/text.ts';
+import { type CheckRequest, checkRequestOf } from './check-request.ts';
 import type { Claim, InvariantClaim, NamedClaim, ObjectClaim, TransactionClaim } from './claim.ts';
 import type { History } from './history.ts';
 import { judgeInvariant, judgeObjects, type ModelClaim, undecided } from './judge-objects.ts';
@@ -15,7 +16,6 @@ import type {
   ObjectEvidence,
   TransactionEvidence,
 } from './judgement.ts';
-import { type CheckRequest, questionOf } from './question.ts';
 import type { Transaction } from './transactions/columns.ts';
 import type { RecordedHistory } from './validate.ts';
 
@@ -40,24 +40,24 @@ export function judgeHistory<State, Input, Output>(
   claim: ObjectClaim<State, Input, Output>,
 ): Judgement<ObjectEvidence<Input, Output>>;
 export function judgeHistory(history: RecordedHistory, claim: Claim): Judgement<Evidence> {
-  return judgeQuestion(questionOf(history, claim));
+  return judgeRequest(checkRequestOf(history, claim));
 }
 
 /** @throws MalformedHistory naming a transaction that it does not understand */
-export function judgeQuestion(question: CheckRequest): Judgement<Evidence> {
-  const { history } = question;
+export function judgeRequest(request: CheckRequest): Judgement<Evidence> {
+  const { history } = request;
   // Any system could have produced such a history, so it must not pass.
   const why = history.some(({ outcome }) => outcome === 'ok')
     ? undefined
-    : `none of the ${plural(question.recorded, 'operation')} succeeded, so there is nothing to judge`;
-  if (question.type === 'transactions') {
-    const judgement = judgeTransactions(question.history, question.claim);
+    : `none of the ${plural(request.recorded, 'operation')} succeeded, so there is nothing to judge`;
+  if (request.type === 'transactions') {
+    const judgement = judgeTransactions(request.history, request.claim);
     return why === undefined ? judgement : { ...undecided(why, 0), grounds: judgement.grounds };
   }
   if (why !== undefined) return undecided(why, 0);
-  return question.type === 'objects'
-    ? judgeObjects(history, question.claim)
-    : judgeInvariant(history, question.workload, question.claim);
+  return request.type === 'objects'
+    ? judgeObjects(history, request.claim)
+    : judgeInvariant(history, request.workload, request.claim);
 }
 
 /**

@@ -12,15 +12,15 @@ import {
   whyUnreadable,
 } from '../testing/histories/recorded.ts';
 import { verifiedVerdict } from '../testing/histories/verify.ts';
+import { checkRequestOfFile } from './check-request.ts';
 import type { Claim } from './claim.ts';
 import { explainViolation } from './explain/explain.ts';
 import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
 import { type ModelReader, readOperations } from './formats/reader.ts';
 import { readTransactions } from './formats/transactions.ts';
-import { judgeQuestion } from './judge.ts';
+import { judgeRequest } from './judge.ts';
 import { checkLinearizability, partition } from './linearizability/check.ts';
-import { questionOfFile } from './question.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import type { MicroOperation, TransactionHistory } from './transactions/columns.ts';
 import { describeTransactionResult } from './transactions/describe.ts';
@@ -154,7 +154,9 @@ function invariantTests(): void {
     const why = whyUnreadable(`elle-cli/${name}`);
     if (why) skip(why);
     const raw = readHistory(readRecording(`elle-cli/${name}`));
-    expect(judgeQuestion(questionOfFile(raw, claim, { isEtcdLog: false })).verdict).toBe(verdict);
+    expect(judgeRequest(checkRequestOfFile(raw, claim, { isEtcdLog: false })).verdict).toBe(
+      verdict,
+    );
   });
 }
 

@@ -131,7 +131,7 @@ export const isBuiltIn = ({ step }: { readonly step?: unknown }) => SHAPES.has(s
 const PROBE = Object.freeze({});
 
 /** All that is known of a user's model: an operation whose output it checks must have one. */
-function ownShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
+function customShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
   const checksOutput = (input: unknown) => {
     if (model.step(model.initial, input, undefined) === undefined) return false;
     try {
@@ -149,7 +149,7 @@ function ownShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
 
 /** @throws {MalformedHistory} naming the operation and the field */
 export function requireShapes(model: Model<unknown, unknown, unknown>, history: History): void {
-  const shape = SHAPES.get(model.step) ?? ownShape(model);
+  const shape = SHAPES.get(model.step) ?? customShape(model);
   for (const [i, operation] of history.entries()) {
     const problem = operation.outcome === 'fail' ? undefined : shape(operation);
     if (problem !== undefined) throw new MalformedHistory(`${locationOf(history, i)}: ${problem}`);

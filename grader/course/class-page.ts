@@ -15,13 +15,13 @@ import { describeMissingPoints } from './missing-points.ts';
 import { NO_LAB } from './results.ts';
 import {
   compareNames,
+  type Distribution,
+  distributionOf,
   exampleOf,
   type Failure,
   failuresByRule,
   findingOf,
-  type Spread,
   scenarioStatistics,
-  spreadOf,
   studentsIn,
 } from './statistics.ts';
 import type { Student } from './student.ts';
@@ -105,7 +105,7 @@ function studentLink({ student, result }: MarkedResult): string {
 
 function labSection(lab: string, results: readonly MarkedResult[], options: ClassPageOptions) {
   const reports = results.flatMap(({ result }) => result.report ?? []);
-  const spread = spreadOf(results);
+  const distribution = distributionOf(results);
   const runCount = reports.filter(({ problems }) => problems.length === 0).length;
   const scenarios = scenarioStatistics(results).map(({ id, title, run, failures }) => {
     return { label: `<b>${htmlLine(id)}</b> ${htmlLine(title)}`, outOf: run, failures };
@@ -117,11 +117,13 @@ function labSection(lab: string, results: readonly MarkedResult[], options: Clas
   });
   return [
     `<h2>${htmlLine(reports[0]?.labTitle ?? '')} <span class="muted">${htmlLine(lab)}</span></h2>`,
-    ...(spread ? spreadSection(spread, reports[0]?.points ?? 0) : []),
+    ...(distribution ? distributionSection(distribution, reports[0]?.points ?? 0) : []),
     ...ranking('Scenarios that most students fail', scenarios, (failure) =>
-      runOf(lab, failure, options),
+      formatFailure(lab, failure, options),
     ),
-    ...ranking('Rules that most students break', rules, (failure) => runOf(lab, failure, options)),
+    ...ranking('Rules that most students break', rules, (failure) =>
+      formatFailure(lab, failure, options),
+    ),
     '<h3>Marks</h3>',
     ...marksTable(results, options.gradebook),
   ];
@@ -129,7 +131,10 @@ function labSection(lab: string, results: readonly MarkedResult[], options: Clas
 
 const rounded = (value: number) => String(Math.round(10 * value) / 10);
 
-function spreadSection({ count, mean, median, min, max, bins }: Spread, outOf: number): string[] {
+function distributionSection(
+  { count, mean, median, min, max, bins }: Distribution,
+  outOf: number,
+): string[] {
   const figures = {
     marks: count,
     mean: rounded(mean),
@@ -184,7 +189,7 @@ function ranking(
 }
 
 /** The failure as the terminal shows it, with a command that replays it on the student's code. */
-function runOf(
+function formatFailure(
   lab: string,
   { student, scenario }: Failure,
   { out, command }: ClassPageOptions,

@@ -1,6 +1,6 @@
 /**
- * The file that takes the marks back: the roster as it came, with one row for each student and the
- * marks in the platform's own column.
+ * The file for importing marks into the platform: the roster as it came, with one row for each
+ * student and the marks in the platform's own column.
  *
  * - Canvas reads the columns of the student in a fixed order, and takes every other column for an
  *   assignment. An empty cell erases a mark.
@@ -108,7 +108,7 @@ const CANVAS_STUDENT_COLUMNS = [
   'Section',
 ];
 
-/** A lone `-` is no formula, but how platforms write "none". */
+/** A lone `-` is not a formula: it is how platforms write "none". */
 const escapeCell = (cell: string) => (cell === '-' ? cell : escapeFormula(cell));
 
 function rowsOf(roster: Roster, students: readonly Student[], columns: readonly FilledColumn[]) {
@@ -128,14 +128,14 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
     const body = students.map((_, row) => headers.map((header) => cellAt(header, row)));
     return [headers, ...body].map((cells) => cells.map(escaped));
   }
-  const typed = (name: string) =>
+  const findHeader = (name: string) =>
     table.header.find((header) => normalizeHeader(header) === normalizeHeader(name));
   const names = [
-    ...(typed('Student') ? ['Student'] : ['LastName', 'FirstName']),
+    ...(findHeader('Student') ? ['Student'] : ['LastName', 'FirstName']),
     ...CANVAS_STUDENT_COLUMNS,
   ];
-  const present = names.filter((name) => typed(name) || name === 'Section');
-  const sources = [...present.map((name) => typed(name) ?? name), ...markHeaders];
+  const present = names.filter((name) => findHeader(name) || name === 'Section');
+  const sources = [...present.map((name) => findHeader(name) ?? name), ...markHeaders];
   return [
     [...present, ...markHeaders],
     [

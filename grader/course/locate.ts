@@ -10,18 +10,22 @@ import type { Id, StudentKeys } from './keys.ts';
 import { type Matches, matchStudents } from './matching.ts';
 
 /** A folder or zip file that was searched. */
-export interface Place extends Matches {
+export interface SearchedFolder extends Matches {
   readonly path: string;
   readonly items: readonly DownloadItem[];
   /** Why it could not be opened, worded to follow its name. */
-  readonly trouble?: string;
+  readonly openError?: string;
 }
 
-export type Location =
-  /** `twins` are zip files that were passed over, since the place has all their files. */
-  | { readonly type: 'found'; readonly place: Place; readonly twins: readonly string[] }
-  | { readonly type: 'several'; readonly places: readonly Place[] }
-  | { readonly type: 'nowhere'; readonly places: readonly Place[] };
+export type LocateResult =
+  /** `redundantZips` are zip files that were skipped, since the folder has all their files. */
+  | {
+      readonly type: 'found';
+      readonly place: SearchedFolder;
+      readonly redundantZips: readonly string[];
+    }
+  | { readonly type: 'several'; readonly places: readonly SearchedFolder[] }
+  | { readonly type: 'nowhere'; readonly places: readonly SearchedFolder[] };
 
 /** Archives and `gh classroom clone` wrap the hand-ins in a folder, and file managers add one. */
 const WRAPPERS_MAX = 3;
@@ -45,18 +49,18 @@ export async function locateClass(
   students: readonly StudentKeys[],
   base: DownloadItem,
   { isExplicit, roster }: LocateOptions,
-): Promise<Location> {
+): Promise<LocateResult> {
   const rosterIds = new Set(students.flatMap(({ ids }) => ids));
-  const search = async (parent: DownloadItem): Promise<Place> => {
+  const search = async (parent: DownloadItem): Promise<SearchedFolder> => {
     const items = (await itemsIn(parent)).filter(({ path }) => path !== roster);
     const matches = matchStudents(students, await listHandIns(items, rosterIds));
     return { ...matches, path: parent.path, items };
   };
   const direct = await search(base);
-  if (hasMatches(direct) && isExplicit) return { type: 'found', place: direct, twins: [] };
+  if (hasMatches(direct) && isExplicit) return { type: 'found', place: direct, redundantZips: [] };
   // A stray file beside the roster must not hide the download, but folders there are the class.
   const hasFolders = [...direct.byStudent.values()].some(({ handIn }) => handIn.type === 'folder');
-  const inner: { place: Place; item: DownloadItem }[] = [];
+  const inner: { place: SearchedFolder; item: DownloadItem }[] = [];
   for (const item of containersIn(direct)) {
     if (!hasFolders || item.type === 'file')
       inner.push({ item, place: await searchWrapped(item, search) });
@@ -64,20 +68,22 @@ export async function locateClass(
   const all = [{ item: base, place: direct }, ...inner];
   const found = all.filter(({ place }) => hasMatches(place));
   const unpacked = found.filter(({ item }) => item.type === 'folder').map(({ place }) => place);
-  const twins = found.filter(
+  const redundantZips = found.filter(
     ({ item, place }) => item.type === 'file' && unpacked.some((other) => hasAllOf(other, place)),
   );
-  const places = found.filter((each) => !twins.includes(each)).map(({ place }) => place);
+  const places = found.filter((each) => !redundantZips.includes(each)).map(({ place }) => place);
   const [place] = places;
   if (place === undefined) return { type: 'nowhere', places: all.map((each) => each.place) };
   if (places.length > 1) return { type: 'several', places };
-  return { type: 'found', place, twins: twins.map(({ item }) => item.name) };
+  return { type: 'found', place, redundantZips: redundantZips.map(({ item }) => item.name) };
 }
 
-const hasMatches = ({ byStudent }: Place) => byStudent.size > 0;
+const hasMatches = ({ byStudent }: SearchedFolder) => byStudent.size > 0;
 
-/** Names alone do not tell: a second download from Moodle has the same ones, with newer work. */
-function hasAllOf(place: Place, other: Place): boolean {
+/**
+ * Comparing names is not enough: a second download from Moodle has the same ones, with newer work.
+ */
+function hasAllOf(place: SearchedFolder, other: SearchedFolder): boolean {
   const byName = new Map(place.items.map((item) => [item.name.normalize('NFC'), item]));
   return other.items.every((item) => {
     const copy = byName.get(item.name.normalize('NFC'));
@@ -86,13 +92,13 @@ function hasAllOf(place: Place, other: Place): boolean {
 }
 
 /** The folders and zip files that are no hand-in of these students. */
-const containersIn = ({ unclaimed }: Place): DownloadItem[] =>
+const containersIn = ({ unclaimed }: SearchedFolder): DownloadItem[] =>
   unclaimed.flatMap(({ items }) => items.filter(canList));
 
 async function searchWrapped(
   item: DownloadItem,
-  search: (item: DownloadItem) => Promise<Place>,
-): Promise<Place> {
+  search: (item: DownloadItem) => Promise<SearchedFolder>,
+): Promise<SearchedFolder> {
   try {
     const outermost = await search(item);
     let place = outermost;
@@ -105,6 +111,6 @@ async function searchWrapped(
   } catch (error) {
     if (!(error instanceof ZipError)) throw error;
     const nothing = { byStudent: new Map(), unclaimed: [], items: [] };
-    return { ...nothing, path: error.file, trouble: error.message };
+    return { ...nothing, path: error.file, openError: error.message };
   }
 }

@@ -16,7 +16,7 @@ export interface Matches {
 }
 
 /** A possible match of a student and a hand-in. */
-interface Claim {
+interface Candidate {
   readonly student: string;
   readonly target: NamedHandIn;
   /** The name, id or alias that both have. */
@@ -29,46 +29,48 @@ export function matchStudents(
   students: readonly StudentKeys[],
   handIns: readonly NamedHandIn[],
 ): Matches {
-  const claimsOf = claimFinder(handIns);
-  const claims = students.map(claimsOf);
-  const byTarget = groupBy(claims.flat(), ({ target }) => [target]);
+  const candidatesOf = candidateFinder(handIns);
+  const candidates = students.map(candidatesOf);
+  const byTarget = groupBy(candidates.flat(), ({ target }) => [target]);
   const byStudent = new Map<string, Match>();
-  for (const own of claims) {
-    const [claim] = own;
-    if (claim === undefined) continue;
-    const { student, target } = claim;
-    const rival = byTarget.get(target)?.find((other) => isRival(claim, other));
+  for (const own of candidates) {
+    const [candidate] = own;
+    if (candidate === undefined) continue;
+    const { student, target } = candidate;
+    const conflict = byTarget.get(target)?.find((other) => conflictsWith(candidate, other));
     const why =
       own.length > 1
         ? `could be ${own.map((each) => each.target.name).join(' or ')}`
-        : rival && `${target.name} could also be that of ${rival.student}`;
+        : conflict && `${target.name} could also be that of ${conflict.student}`;
     byStudent.set(student, why ? { handIn: { type: 'unclear', why } } : target);
   }
   return { byStudent, unclaimed: handIns.filter((handIn) => !byTarget.has(handIn)) };
 }
 
-function isRival(claim: Claim, other: Claim): boolean {
-  if (other.student === claim.student || other.rank > claim.rank) return false;
-  return other.key === claim.key ? !isTeamId(claim.key) : !claim.target.isGroup;
+function conflictsWith(candidate: Candidate, other: Candidate): boolean {
+  if (other.student === candidate.student || other.rank > candidate.rank) return false;
+  return other.key === candidate.key ? !isTeamId(candidate.key) : !candidate.target.isGroup;
 }
 
 /** Returns a function that finds a student's most reliable claims, one for each hand-in. */
-function claimFinder(handIns: readonly NamedHandIn[]): (student: StudentKeys) => readonly Claim[] {
+function candidateFinder(
+  handIns: readonly NamedHandIn[],
+): (student: StudentKeys) => readonly Candidate[] {
   const byName = groupBy(handIns, ({ name }) => [foldCase(name)]);
   const byId = groupBy(handIns, ({ ids }) => ids.map(foldCase));
   const byAlias = groupBy(handIns, ({ aliases }) => aliases.map(lettersOf).filter(Boolean));
   return ({ name, ids, aliases, platform }) => {
-    const lookUp = (index: typeof byName, keys: readonly string[], rank: number): Claim[] =>
+    const lookUp = (index: typeof byName, keys: readonly string[], rank: number): Candidate[] =>
       keys.flatMap((key) =>
         (index.get(key) ?? []).map((target) => ({ student: name, target, key, rank })),
       );
     // Where both sides have the platform's id and these differ, an equal name is a namesake's.
-    const isNamesake = ({ target }: Claim) =>
+    const isNamesake = ({ target }: Candidate) =>
       platform !== undefined && target.platform === platform;
     const ranked = [
       lookUp(byName, [foldCase(name)], 0),
       lookUp(byId, ids.map(foldCase), 1),
-      lookUp(byAlias, aliases.map(lettersOf), 2).filter((claim) => !isNamesake(claim)),
+      lookUp(byAlias, aliases.map(lettersOf), 2).filter((candidate) => !isNamesake(candidate)),
     ];
     const best = ranked.find((found) => found.length > 0) ?? [];
     return best.filter(({ target }, i) => best.findIndex((other) => other.target === target) === i);

@@ -5,7 +5,7 @@ import type { Deadline } from './deadline.ts';
 import type { DecodedText } from './decode.ts';
 import type { RosterEntries } from './entries.ts';
 import { daysLate } from './late.ts';
-import type { Location } from './locate.ts';
+import type { LocateResult } from './locate.ts';
 import type { RosterKind } from './platforms.ts';
 import type { HandIn, Student } from './student.ts';
 import { separatorName, type Table } from './table.ts';
@@ -98,14 +98,14 @@ export function describeDeadline(
 /** Describes where the hand-ins are, which students have none, and which match nobody. */
 export function describeHandIns(
   students: readonly Student[],
-  location: Location | undefined,
+  location: LocateResult | undefined,
   from: string,
 ): readonly SummaryLine[] {
   if (location === undefined) return [['Folders', 'those that the roster names']];
   if (location.type !== 'found') return [];
-  const { place, twins } = location;
+  const { place, redundantZips } = location;
   const unread = [
-    ...twins,
+    ...redundantZips,
     ...[...place.byStudent.values()].flatMap(({ passedOver = [] }) => passedOver),
   ];
   const searched = students.filter(({ handIn }) => handIn.type !== 'named');

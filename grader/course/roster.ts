@@ -13,7 +13,7 @@ import { decode } from './decode.ts';
 import { type DownloadItem, downloadAt, itemsIn } from './download.ts';
 import { checkName, entriesOf, type RosterEntry } from './entries.ts';
 import { groupBy } from './group-by.ts';
-import { type Location, listHandIns, locateClass } from './locate.ts';
+import { type LocateResult, listHandIns, locateClass } from './locate.ts';
 import type { Match } from './matching.ts';
 import { kindOf, type RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
@@ -57,7 +57,7 @@ export interface Roster {
   /** The summary of where the hand-ins were found, and which are missing. */
   readonly handInSummary: readonly SummaryLine[];
   /** Where the hand-ins were searched for, if they were. */
-  readonly location?: Location | undefined;
+  readonly location?: LocateResult | undefined;
   /** ISO 8601. */
   readonly due?: string | undefined;
 }

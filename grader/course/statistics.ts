@@ -4,7 +4,7 @@ import { groupBy } from './group-by.ts';
 import { type MarkedResult, scenariosIn } from './marks.ts';
 import type { Student } from './student.ts';
 
-export interface Spread {
+export interface Distribution {
   readonly count: number;
   readonly mean: number;
   readonly median: number;
@@ -15,7 +15,7 @@ export interface Spread {
 }
 
 /** Undefined if nobody has a mark. */
-export function spreadOf(results: readonly MarkedResult[]): Spread | undefined {
+export function distributionOf(results: readonly MarkedResult[]): Distribution | undefined {
   const marks = results.flatMap(({ mark }) => mark ?? []);
   const sorted = marks.map(({ points }) => points).sort((a, b) => a - b);
   const count = sorted.length;

@@ -37,6 +37,6 @@ export {
 export type { MicroOperation, Transaction } from '../checkers/transactions/columns.ts';
 export { LEVELS, type Level } from '../checkers/transactions/levels.ts';
 export type { RecordedHistory, RecordedOperation } from '../checkers/validate.ts';
-export { drawHistory } from './examine.ts';
+export { drawHistory } from './judge-recorded.ts';
 export { type FaultyProxy, startProxy } from './proxy.ts';
 export { type CallResult, Recorder, type RecorderOptions } from './recorder.ts';

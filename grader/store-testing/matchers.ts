@@ -10,7 +10,7 @@ import type { Claim, NamedClaim, ObjectClaim } from '../checkers/claim.ts';
 import type { JudgeOptions } from '../checkers/judgement.ts';
 import { writeAtomically } from '../os/files.ts';
 import { plural } from '../results/text.ts';
-import { type JudgedHistory, judgeRecorded, pageOf, type Recorded } from './examine.ts';
+import { type JudgedHistory, judgeRecorded, pageOf, type Recorded } from './judge-recorded.ts';
 import { Recorder } from './recorder.ts';
 
 interface PageOption {

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { checkRequestOfFile } from '../checkers/check-request.ts';
 import { readHistory } from '../checkers/formats/read.ts';
-import { judgeQuestion } from '../checkers/judge.ts';
-import { questionOfFile } from '../checkers/question.ts';
+import { judgeRequest } from '../checkers/judge.ts';
 import '../vitest.ts';
 import { Recorder, startProxy } from './index.ts';
 
@@ -64,7 +64,7 @@ test('the file of a recorder gets the same verdict', async () => {
   await recorder.call(2, { kind: 'put', key: 'k', value: 'b' }, failWith('reset'));
   const verdictOfFile = () => {
     const raw = readHistory(recorder.toJsonLines());
-    return judgeQuestion(questionOfFile(raw, { model: 'kv' }, { isEtcdLog: false })).verdict;
+    return judgeRequest(checkRequestOfFile(raw, { model: 'kv' }, { isEtcdLog: false })).verdict;
   };
   await recorder.call(1, { kind: 'get', key: 'k' }, () => 2n ** 70n);
   expect(verdictOfFile()).toBe('ok');

@@ -115,7 +115,7 @@ class ModelBuilder {
     if (config.specification !== undefined)
       for (const part of conjunctsOf(this.#resolveName(config.specification))) {
         const [level, invariant] = [levelOf(part), operandOfAlways(part)];
-        if (level === 'action') throw loneAction(config.specification, part);
+        if (level === 'action') throw bareActionError(config.specification, part);
         if (level !== 'temporal') init.push(part);
         else if (part.kind === 'always' && part.body.kind === 'box') next.push(part.body.action);
         else if (invariant === undefined || levelOf(invariant) === 'temporal') assumed.push(part);
@@ -229,7 +229,7 @@ class ModelBuilder {
       for (const node of conjunctsOf(this.#resolveName(named))) {
         const { name } = named;
         const [level, always] = [levelOf(node), operandOfAlways(node)];
-        if (level === 'action') throw loneAction(named, node);
+        if (level === 'action') throw bareActionError(named, node);
         if (level !== 'temporal') initial.push({ name, node });
         else if (always === undefined || levelOf(always) === 'temporal')
           temporal.push({ name, node });
@@ -239,7 +239,7 @@ class ModelBuilder {
   }
 }
 
-function loneAction({ name }: Named, { at }: Core): TlaError {
+function bareActionError({ name }: Named, { at }: Core): TlaError {
   return new TlaError(
     'meaning',
     `${name} has an action where a temporal formula belongs: write [][A]_vars`,

@@ -66,7 +66,7 @@ async function countFalsePositives(
     onProgress: (counts) => progress.update({ type: 'seeds', ...counts }),
     onFailure(failure) {
       progress.clear();
-      console.log(`${failure.excuse === undefined ? '✗' : '·'} ${describeFailure(failure)}`);
+      console.log(`${failure.exemption === undefined ? '✗' : '·'} ${describeFailure(failure)}`);
     },
   });
   progress.clear();

@@ -102,7 +102,7 @@ async function outcomeOf(
   const outcome = await run(job);
   if (outcome.type === 'result') return outcome.result;
   if (outcome.type === 'lost') return { verdict: 'undecided', why: outcome.why };
-  // Earlier mutants may have filled the worker. A new one tries the runs one by one.
+  // Earlier mutants may have used up the worker's memory. A new worker tries the runs one by one.
   let undecided: MutantOutcome | undefined;
   for (const one of job.runs) {
     const alone = await run({ ...job, runs: [one] });
@@ -139,18 +139,18 @@ async function measureBaseline(
     );
     return rewrite(file.name, instrument(file.text, sites));
   });
-  const shareCount = Math.min(runs.length, availableParallelism());
-  const shares = Array.from({ length: shareCount }, (_, share) =>
-    runs.filter((_, i) => i % shareCount === share),
+  const shardCount = Math.min(runs.length, availableParallelism());
+  const shards = Array.from({ length: shardCount }, (_, shard) =>
+    runs.filter((_, i) => i % shardCount === shard),
   );
   const baseline: BaselineRun[] = [];
   const problems: string[] = [];
-  await runInPool<Run[], BaselineJob, BaselineRun[]>(shares, async (runs, run) => {
+  await runInPool<Run[], BaselineJob, BaselineRun[]>(shards, async (runs, run) => {
     const job = await run({ type: 'baseline', lab: lab.slug, edit: program.edit, probes, runs });
     if (job.type === 'result') baseline.push(...job.result);
     else problems.push(job.why);
   });
-  // The shares finish in any order.
+  // The shards finish in any order.
   const ordered = runs.flatMap((run) => baseline.filter((other) => isSameRun(run, other)));
   for (const run of ordered)
     if (run.problem !== undefined) problems.push(`${nameOfRun(run)}: ${run.problem}`);

@@ -68,7 +68,7 @@ const dropAwait: Operator = (path, textOf) => {
   return isOnlyWait ? [] : [replace(node, textOf(node.argument))];
 };
 
-const fixCondition: Operator = ({ node }, textOf) => {
+const constantCondition: Operator = ({ node }, textOf) => {
   if (node.type !== 'IfStatement' && node.type !== 'ConditionalExpression') return [];
   const body = soleStatementOf(node.consequent);
   const equalsDroppedBody =
@@ -126,12 +126,15 @@ const offByOne: Operator = (path) => {
 
 const flipBoolean: Operator = ({ node, parent }) => {
   if (node.type !== 'Literal' || typeof node.value !== 'boolean') return [];
-  // To assign the opposite of a flag is, as a rule, to drop the assignment. Loops get bounds.
+  // Flipping an assigned flag usually equals dropping the assignment. `boundLoop` covers loops.
   const isCovered = /^(AssignmentExpression|(Do)?WhileStatement)$/.test(parent?.node.type ?? '');
   return isCovered ? [] : [replace(node, `${!node.value}`)];
 };
 
-/** A loop that waits is a retry, and may also give up late. Any loop may be written as an `if`. */
+/**
+ * Limits a loop to one iteration, like an `if`. A loop that awaits is a retry loop, and also gets a
+ * mutant that gives up after ten.
+ */
 const boundLoop: Operator = ({ node }, textOf) => {
   if (node.type !== 'WhileStatement' && node.type !== 'ForStatement') return [];
   const { init, update } = node.type === 'ForStatement' ? node : { init: null, update: null };
@@ -164,7 +167,7 @@ const swapFunction: Operator = ({ node }, textOf) => {
 export const OPERATORS: readonly Operator[] = [
   dropStatement,
   dropAwait,
-  fixCondition,
+  constantCondition,
   dropOperand,
   swapOperator,
   offByOne,

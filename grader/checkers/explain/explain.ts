@@ -84,15 +84,15 @@ export function explainViolation<State, Input, Output>(
 
 /** Formats the proof of a direct method. */
 export function explainProof<Input, Output>(
-  wording: OperationFormat<Input, Output>,
+  format: OperationFormat<Input, Output>,
   { pattern, culprit, witnesses, sentence }: Proof<Input, Output>,
 ): Contradiction<Input, Output> {
   const operations = [...witnesses, culprit].sort(byCall);
   return {
     pattern,
-    sentence: sentence((operation) => describeOperation(wording, operation)),
+    sentence: sentence((operation) => describeOperation(format, operation)),
     core: { operations, culprit, relaxed: [] },
-    picture: drawTimeline(wording, { operations, culprit }),
+    picture: drawTimeline(format, { operations, culprit }),
   };
 }
 
@@ -197,6 +197,6 @@ function describeLegalTiming<S, I, O>(
     if (first !== undefined && isPossible({ ...culprit, returnAt: first }))
       return `legal if it had ended at ${formatTime(first)} or later`;
   }
-  const timeless = { ...culprit, callAt: -Infinity, returnAt: Infinity };
-  return own.length === 0 && isLegal(timeless) ? 'legal if real time did not matter' : undefined;
+  const unbounded = { ...culprit, callAt: -Infinity, returnAt: Infinity };
+  return own.length === 0 && isLegal(unbounded) ? 'legal if real time did not matter' : undefined;
 }

@@ -19,14 +19,13 @@ export function expandDrains(history: readonly RawOperation[]): readonly RawOper
     );
     if (operation.outcome === 'ok') return dequeuesOf(operation, others);
     // Without an answer, it may have taken every value that is not known to have come out.
-    const count = (f: string) =>
-      others.filter((other) => other.f === f && isWithValue(other)).length;
+    const count = (f: string) => others.filter((other) => other.f === f && hasValue(other)).length;
     const length = operation.outcome === 'unknown' ? count('enqueue') - count('dequeue') : 0;
     return Array.from({ length }, () => ({ ...operation, f: 'dequeue' }));
   });
 }
 
-const isWithValue = ({ f, outcome, answered }: RawOperation) =>
+const hasValue = ({ f, outcome, answered }: RawOperation) =>
   f === 'enqueue' || (outcome === 'ok' && answered !== null);
 
 function dequeuesOf(drain: RawOperation, others: readonly RawOperation[]): RawOperation[] {

@@ -121,7 +121,7 @@ export class EdnScanner {
   }
 
   /** Reports the end of the text inside a form. */
-  endsEarly(line: number, message: string): never {
+  throwUnexpectedEnd(line: number, message: string): never {
     throw this.#isLast ? new HistoryError(line, message) : INCOMPLETE;
   }
 
@@ -151,7 +151,7 @@ export class EdnScanner {
       if (isLineBreak(text, at)) this.line++;
       isEscaped = char === BACKSLASH && !isEscaped;
     }
-    return this.endsEarly(line, 'a string is not closed by a quote');
+    return this.throwUnexpectedEnd(line, 'a string is not closed by a quote');
   }
 
   /** A keyword or symbol as a string without its colon, or a number, a boolean or null. */

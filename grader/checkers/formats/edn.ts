@@ -167,7 +167,7 @@ class EdnReader extends EdnScanner {
       case CLOSE_MAP:
         throw new HistoryError(this.line, `"${this.text[this.at]}" closes nothing`);
       case END:
-        return this.endsEarly(this.line, 'the text ends inside a form');
+        return this.throwUnexpectedEnd(this.line, 'the text ends inside a form');
       default:
         return this.atom();
     }
@@ -179,7 +179,7 @@ class EdnReader extends EdnScanner {
     const start = this.#elementCount;
     this.at++;
     for (let char = this.peekForm(depth); char !== close; char = this.peekForm(depth)) {
-      if (char === END) this.endsEarly(line, notClosed(open));
+      if (char === END) this.throwUnexpectedEnd(line, notClosed(open));
       const element = this.#formAt(char, depth + 1);
       this.#elements[this.#elementCount++] = element;
     }
@@ -202,10 +202,10 @@ class EdnReader extends EdnScanner {
     const { line } = this;
     this.at++;
     for (let char = this.peekForm(depth); char !== CLOSE_MAP; char = this.peekForm(depth)) {
-      if (char === END) this.endsEarly(line, notClosed('{'));
+      if (char === END) this.throwUnexpectedEnd(line, notClosed('{'));
       const key = this.#formAt(char, depth + 1);
       const next = this.peekForm(depth);
-      if (next === END) this.endsEarly(line, notClosed('{'));
+      if (next === END) this.throwUnexpectedEnd(line, notClosed('{'));
       if (next === CLOSE_MAP) throw new HistoryError(line, 'a map has a key without a value');
       target.set(key, this.#formAt(next, depth + 1));
     }

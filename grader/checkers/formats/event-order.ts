@@ -57,14 +57,14 @@ export class EventOrder {
       this.#invoked.value - time > LATENESS_MAX * Math.abs(this.#invoked.value)
     ) {
       const later = this.#completed.value > time ? this.#completed : this.#invoked;
-      throw runsBackwards('time', event, later.line);
+      throw outOfOrderError('time', event, later.line);
     }
     this.#completed.add(time, event.line);
   }
 
   #checkIndex(event: EventPosition): void {
     const index = numberOf(event.index);
-    if (index < this.#index.value) throw runsBackwards('index', event, this.#index.line);
+    if (index < this.#index.value) throw outOfOrderError('index', event, this.#index.line);
     this.#index.add(index, event.line);
   }
 }
@@ -73,10 +73,10 @@ export class EventOrder {
 export function requireProcessOrder(previous: EventPosition, event: EventPosition): void {
   for (const field of ['index', 'time'] as const)
     if (numberOf(event[field]) < numberOf(previous[field]))
-      throw runsBackwards(field, event, previous.line);
+      throw outOfOrderError(field, event, previous.line);
 }
 
-function runsBackwards(
+function outOfOrderError(
   field: 'index' | 'time',
   event: EventPosition,
   laterLine: number,

@@ -6,10 +6,10 @@ import { editDistance } from '../../text/edit-distance.ts';
 import { quote } from '../value.ts';
 import { HistoryError } from './form.ts';
 
-export class FieldNames {
+export class FieldTypoChecker {
   readonly #optional: readonly string[];
   /** name → the optional field that it resembles, or null */
-  readonly #meanings = new Map<string, string | null>();
+  readonly #intendedFields = new Map<string, string | null>();
 
   constructor(optional: readonly string[]) {
     this.#optional = optional;
@@ -18,20 +18,20 @@ export class FieldNames {
   /** @throws {HistoryError} if an optional field is missing, and another seems to stand for it */
   check(fields: Readonly<Record<string, unknown>>, line: number): void {
     for (const name in fields) {
-      const meant = this.#meaningOf(name);
-      if (meant === null || meant in fields) continue;
-      const what = `the field ${quote(name)} would be ignored, and "${meant}" is missing`;
-      throw new HistoryError(line, what, `rename it to "${meant}", or remove it`);
+      const intended = this.#intendedFieldOf(name);
+      if (intended === null || intended in fields) continue;
+      const what = `the field ${quote(name)} would be ignored, and "${intended}" is missing`;
+      throw new HistoryError(line, what, `rename it to "${intended}", or remove it`);
     }
   }
 
-  #meaningOf(name: string): string | null {
-    let meant = this.#meanings.get(name);
-    if (meant === undefined) {
-      meant = this.#optional.find((field) => resembles(name.toLowerCase(), field)) ?? null;
-      this.#meanings.set(name, meant);
+  #intendedFieldOf(name: string): string | null {
+    let intended = this.#intendedFields.get(name);
+    if (intended === undefined) {
+      intended = this.#optional.find((field) => resembles(name.toLowerCase(), field)) ?? null;
+      this.#intendedFields.set(name, intended);
     }
-    return meant;
+    return intended;
   }
 }
 

@@ -5,7 +5,7 @@
  */
 import { Clock } from '../clock.ts';
 import { badField, spanOf } from '../validate.ts';
-import { FieldNames } from './field-names.ts';
+import { FieldTypoChecker } from './field-names.ts';
 import { HistoryError } from './form.ts';
 import {
   type Annotation,
@@ -25,9 +25,9 @@ export function isJsonLine(first: unknown): boolean {
 export class JsonLines {
   readonly #clock = new Clock();
   readonly #fieldNames = {
-    verbatim: new FieldNames(['key', 'output']),
-    withArgument: new FieldNames(['key', 'asked', 'answered']),
-    withoutArgument: new FieldNames(['key', 'answered']),
+    verbatim: new FieldTypoChecker(['key', 'output']),
+    withArgument: new FieldTypoChecker(['key', 'asked', 'answered']),
+    withoutArgument: new FieldTypoChecker(['key', 'answered']),
   };
   readonly #operations: RawOperation[] = [];
   readonly #annotations: Annotation[] = [];

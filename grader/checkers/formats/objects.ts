@@ -129,7 +129,7 @@ export const kvReader = kvReaderFor(null);
  * Whether a history tells the empty string from a missing key, which the `kv` model does not: it
  * writes the one, and reads the other. @throws {HistoryError} if it also appends
  */
-export function tellsEmptyFromMissing(raw: readonly RawOperation[]): boolean {
+export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boolean {
   const isRead = ({ f }: RawOperation) => f === 'get' || f === 'read';
   const empty = raw.find(
     (one) =>

@@ -4,7 +4,7 @@
  */
 import type { History, Operation } from '../history.ts';
 import { badField } from '../validate.ts';
-import { FieldNames } from './field-names.ts';
+import { FieldTypoChecker } from './field-names.ts';
 import { HistoryError } from './form.ts';
 import { operationOf } from './reader.ts';
 import type { RawOperation } from './recording.ts';
@@ -35,7 +35,7 @@ export function unpacked(history: readonly RawOperation[]): readonly RawOperatio
   const storesObjects = history.some(
     ({ asked }) => isObject(asked) && (isObject(asked.value) || isObject(asked.to)),
   );
-  const fieldNames = new FieldNames(['key', 'value', 'amount']);
+  const fieldNames = new FieldTypoChecker(['key', 'value', 'amount']);
   return history.map((raw) => {
     if (!raw.isVerbatim) return raw;
     const { isVerbatim: _, asked: input, answered: output, ...rest } = raw;

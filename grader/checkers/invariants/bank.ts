@@ -59,10 +59,12 @@ export function bank(options: BankOptions): InvariantWorkload<BankInput, Balance
       for (const [key, ofKey] of partition({ key: keyOf }, reads)) {
         const total = options.total ?? mostFrequent(ofKey.map(totalOf));
         const expected = { ...options, total, accounts: mostFrequent(ofKey.map(accountsOf)) };
-        const [culprit, ...others] = ofKey.filter((read) => faultOf(read, expected) !== undefined);
+        const [culprit, ...others] = ofKey.filter(
+          (read) => anomalyOf(read, expected) !== undefined,
+        );
         totals.add(total);
         if (culprit === undefined) continue;
-        const [pattern, what] = faultOf(culprit, expected)!;
+        const [pattern, what] = anomalyOf(culprit, expected)!;
         const more =
           others.length > 0
             ? ` In all, ${others.length + 1} of ${ofKey.length} reads are wrong.`
@@ -77,7 +79,7 @@ export function bank(options: BankOptions): InvariantWorkload<BankInput, Balance
   };
 }
 
-function faultOf(
+function anomalyOf(
   read: Read,
   expected: BankOptions & { readonly total: number; readonly accounts: string },
 ): [pattern: string, what: string] | undefined {

@@ -53,7 +53,7 @@ export const setFull: InvariantWorkload<Input, SetOutput> = {
       if (last === undefined) continue;
       const known = firstKnown(operations);
       const final = new Set(reads.filter(({ callAt }) => callAt === last.callAt).flatMap(valuesOf));
-      const proof = strayElement(reads, addsOf(operations)) ?? lostElement(known, last, final);
+      const proof = unexpectedElement(reads, addsOf(operations)) ?? lostElement(known, last, final);
       if (proof !== undefined) return { verdict: 'violated', key, proof };
       stable += final.size;
       stale += countStale(reads, known, final);
@@ -76,7 +76,7 @@ function firstKnown(operations: readonly SetOperation[]): Map<string, SetOperati
   return known;
 }
 
-function strayElement(
+function unexpectedElement(
   reads: readonly SetOperation[],
   adds: ReadonlyMap<string, readonly SetOperation[]>,
 ): SetProof | undefined {
@@ -120,13 +120,14 @@ function countStale(
   final: ReadonlySet<string>,
 ): number {
   const knownAt = (element: string) => known.get(element)!.returnAt;
-  const sightings = new Map<string, number>();
+  const readCounts = new Map<string, number>();
   for (const read of reads)
     for (const element of valuesOf(read))
-      if (read.callAt > knownAt(element)) sightings.set(element, (sightings.get(element) ?? 0) + 1);
+      if (read.callAt > knownAt(element))
+        readCounts.set(element, (readCounts.get(element) ?? 0) + 1);
   return [...final].filter((element) => {
     const laterReads = reads.length - countWhile(reads, ({ callAt }) => callAt <= knownAt(element));
-    return (sightings.get(element) ?? 0) < laterReads;
+    return (readCounts.get(element) ?? 0) < laterReads;
   }).length;
 }
 

@@ -94,8 +94,8 @@ function findReadOutOfBounds(
     const proof =
       tooHigh(read, initial + sums.begun.upTo(read.returnAt)) ??
       tooLow(read, initial + certain, sums.acknowledged.lastBefore(read.callAt)) ??
-      (higher && wentBack(read, higher, countOf(higher))) ??
-      (ahead && wentBack(read, ahead, surplusOf(ahead) + certain));
+      (higher && nonMonotonicRead(read, higher, countOf(higher))) ??
+      (ahead && nonMonotonicRead(read, ahead, surplusOf(ahead) + certain));
     if (proof !== undefined) return proof;
   }
   return undefined;
@@ -119,7 +119,7 @@ function tooLow(
   return { pattern: 'lost-write', culprit, witnesses: [lastAdd], sentence };
 }
 
-function wentBack(
+function nonMonotonicRead(
   culprit: CounterOperation,
   earlier: CounterOperation,
   least: number,

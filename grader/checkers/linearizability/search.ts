@@ -43,7 +43,7 @@ const NONE = -1;
 /**
  * Each time the search gets this many returns further, it is allowed `lookAheadAfterSteps` more.
  */
-const RETURNS_PER_ALLOWANCE = 5;
+const RETURNS_PER_STEP_BUDGET = 5;
 
 /** One choice of the search, with what is needed to backtrack from it. */
 interface Frame {
@@ -163,7 +163,7 @@ export class LinearizationSearch<State, Input, Output> {
     let isPrepared = false;
     const isLinearized = (i: number) => this.#isLinearized[i] === 1;
     const passesLookAhead = (id: number): boolean => {
-      if (this.steps < lookAheadAfterSteps * (1 + furthestRank / RETURNS_PER_ALLOWANCE))
+      if (this.steps < lookAheadAfterSteps * (1 + furthestRank / RETURNS_PER_STEP_BUDGET))
         return true;
       if (!isPrepared) lookAhead = this.#model.lookAhead?.(this.#operations);
       isPrepared = true;

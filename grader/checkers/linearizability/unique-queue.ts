@@ -152,7 +152,7 @@ function outOfOrder(items: readonly Item[], culprit: QueueOperation): QueueProof
     culprit,
     witnesses: [enqueue, ...operationsOf(older)],
     sentence: (describe) =>
-      `${describe(culprit)} overtook ${older.value}: ${describe(older.enqueue)} was over before ${describe(enqueue)} began, and ${describeFate(older, describe)}.`,
+      `${describe(culprit)} overtook ${older.value}: ${describe(older.enqueue)} was over before ${describe(enqueue)} began, and ${describeDequeue(older, describe)}.`,
   };
 }
 
@@ -180,7 +180,7 @@ function notEmpty(items: readonly Item[], culprit: QueueOperation): QueueProof |
     witnesses: held.flatMap(operationsOf),
     sentence: (describe) =>
       others.length === 0
-        ? `${describe(culprit)} missed ${first.value}: ${describe(first.enqueue)} was over before it began, and ${describeFate(first, describe)}.`
+        ? `${describe(culprit)} missed ${first.value}: ${describe(first.enqueue)} was over before it began, and ${describeDequeue(first, describe)}.`
         : `${describe(culprit)} found nothing, but at each of its instants the queue held one of ${held.map(({ value }) => value).join(', ')}.`,
   };
 }
@@ -189,7 +189,10 @@ function notEmpty(items: readonly Item[], culprit: QueueOperation): QueueProof |
 const operationsOf = ({ enqueue, dequeue }: Item) =>
   dequeue?.outcome === 'ok' ? [enqueue, dequeue] : [enqueue];
 
-function describeFate({ value, dequeue }: Item, describe: (operation: QueueOperation) => string) {
+function describeDequeue(
+  { value, dequeue }: Item,
+  describe: (operation: QueueOperation) => string,
+) {
   if (dequeue?.outcome === 'ok') return `${describe(dequeue)} began too late to have removed it`;
   return `no dequeue can have taken ${value} by then`;
 }

@@ -18,7 +18,7 @@ import {
 } from './levels.ts';
 import { listDependencies } from './list-append.ts';
 import { refuteOnlyOrder } from './only-order.ts';
-import { settleOpenLevels } from './open-levels.ts';
+import { decideOpenLevels } from './open-levels.ts';
 import { registerDependencies } from './rw-register.ts';
 
 export { LEVELS, type Level, type TransactionHistory };
@@ -151,7 +151,7 @@ function check(
   const { proven, atLimit } =
     openKeys.length === 0
       ? { proven: new Set(LEVELS), atLimit: new Set() }
-      : settleOpenLevels({ columns, write, edges, segments, anomalyLog, explain, stepsMax });
+      : decideOpenLevels({ columns, write, edges, segments, anomalyLog, explain, stepsMax });
   if (atLimit.has('strict-serializable') && !anomalyLog.rulesOut('strict-serializable')) {
     const anomaly = refuteOnlyOrder(columns, tookEffect);
     if (anomaly !== undefined) anomalyLog.add(anomaly);

@@ -39,14 +39,14 @@ export interface OpenHistory {
   readonly stepsMax: number;
 }
 
-export interface SettledLevels {
+export interface DecidedLevels {
   readonly proven: ReadonlySet<Level>;
   /** The levels that a search could have proven, had it not reached its limit. */
   readonly atLimit: ReadonlySet<Level>;
 }
 
 /** Logs an anomaly for each level that is refuted. */
-export function settleOpenLevels(open: OpenHistory): SettledLevels {
+export function decideOpenLevels(open: OpenHistory): DecidedLevels {
   const { columns, write, edges, anomalyLog, stepsMax } = open;
   const { history } = columns;
   const [proven, atLimit] = [new Set<Level>(), new Set<Level>()];

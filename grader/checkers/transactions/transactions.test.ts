@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import {
+  blindWriteHistory,
   bruteForce,
   randomHistory,
-  tangledHistory,
   type WriteKind,
 } from '../../testing/histories/brute-force.ts';
 import { checkListAppend, checkRwRegister } from './check.ts';
@@ -49,7 +49,7 @@ test('tangles of blind writes have the verdicts of trying all runs', {
 }, () => {
   const outcomes = new Set<string>();
   for (let seed = 1; seed <= Math.min(HISTORIES / 10, 1500); seed++)
-    for (const outcome of compare(seed, 'w', tangledHistory(seed))) outcomes.add(outcome);
+    for (const outcome of compare(seed, 'w', blindWriteHistory(seed))) outcomes.add(outcome);
   // Each of the seven levels is sometimes ok and sometimes violated, and never undecided.
   expect([...outcomes].filter((outcome) => !outcome.endsWith('undecided'))).toHaveLength(14);
   expect(outcomes.size).toBe(14);

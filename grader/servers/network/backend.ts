@@ -6,7 +6,7 @@ import type { Backend, MachineNetwork } from '../harness/machines/machine.ts';
 import type { SystemName } from '../systems.ts';
 import { DirectLinks } from './direct-links.ts';
 import { type Host, onHost, type Topology } from './namespaces.ts';
-import { createSwitch, plugIn } from './switch.ts';
+import { attachHost, createSwitch } from './switch.ts';
 import { addNetworkTools } from './tools.ts';
 
 export async function openNamespaceBackend(
@@ -29,7 +29,7 @@ export async function openNamespaceBackend(
     topology,
     async createMachines(spec) {
       for (const name of spec.names)
-        topology[name] ??= await plugIn(name, Object.keys(topology).length + 1);
+        topology[name] ??= await attachHost(name, Object.keys(topology).length + 1);
       const group = await local.createMachines({ ...spec, network });
       for (const machine of group.machines)
         addNetworkTools(machine, topology[machine.name] as Host);

@@ -56,7 +56,7 @@ export const nodeInNewNamespace = () => ({
 });
 
 /** Wraps a command from outside the daemon to run in the clients' namespace. */
-export function besideClients(daemonPid: number, { file, args }: Command): Command {
+export function inClientNamespace(daemonPid: number, { file, args }: Command): Command {
   const user = isRoot() ? [] : ['--user', '--preserve-credentials'];
   return {
     file: 'nsenter',

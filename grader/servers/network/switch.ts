@@ -27,7 +27,7 @@ export function createSwitch(): void {
 }
 
 /** Creates the namespace of a node. Its `eth0` is plugged into the port with the node's name. */
-export async function plugIn(name: NodeId, number: number): Promise<Host> {
+export async function attachHost(name: NodeId, number: number): Promise<Host> {
   const host = { address: `10.0.0.${number}`, namespace: await createNamespace() };
   ip(`link add ${name} type veth peer name eth0 netns ${host.namespace}`);
   ip(`link set ${name} master switch up`);

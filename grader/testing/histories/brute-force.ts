@@ -151,7 +151,7 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
  * Seven transactions that write blindly and read arbitrary older values. Their dependencies have no
  * cycle of their own, so the verdict depends on a search for the version order.
  */
-export function tangledHistory(seed: number): TransactionHistory {
+export function blindWriteHistory(seed: number): TransactionHistory {
   const { randomInt, chance } = randomSource(seed);
   const written = new Map<string, number[]>();
   const history = Array.from({ length: 7 }, (_, t): TransactionHistory[number] => {

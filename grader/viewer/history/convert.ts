@@ -1,10 +1,11 @@
 /** Turns a judged history into the data of its page. */
+
+import type { CheckRequest } from '../../checkers/check-request.ts';
 import type { Annotation } from '../../checkers/formats/recording.ts';
 import { type History, knownOutput, locationOf, type Operation } from '../../checkers/history.ts';
 import type { Evidence, Judgement } from '../../checkers/judgement.ts';
 import { addTo } from '../../checkers/lists.ts';
 import type { Model } from '../../checkers/model.ts';
-import type { CheckRequest } from '../../checkers/question.ts';
 import {
   describeTransactionResult,
   formatMicroOperation,

@@ -61,19 +61,19 @@ function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScen
 
   const leader = leaderFor(cluster.seed);
   for (const { store, claim } of suspects) {
-    const proof = expectConviction(cluster, { definition, experiment, claim }, { store, leader });
+    const proof = expectViolation(cluster, { definition, experiment, claim }, { store, leader });
     if (suspects.length > 1) continue;
     for (const line of proof.flatMap((text) => wrapText(text, { width: 74, indent: 2 })))
       cluster.reportMetric(line);
   }
   expectControlPasses(cluster, { definition, experiment }, { store: control, leader });
 
-  // The same experiment must convict under the other leaders and at both ends of the lag. So it
-  // gains nothing from luck, or from working out the seed.
+  // The same experiment must show a violation under the other leaders and at both ends of the lag.
+  // So it gains nothing from luck, or from working out the seed.
   for (const [i, lagMs] of [LAG_MIN_MS, LAG_MAX_MS].entries())
     for (const { store, claim } of suspects) {
       const conditions = { store, leader: leaderFor(cluster.seed + 1 + i), lagMs };
-      expectConviction(cluster, { definition, experiment, claim }, conditions);
+      expectViolation(cluster, { definition, experiment, claim }, conditions);
     }
 }
 
@@ -83,7 +83,7 @@ interface Trial {
 }
 
 /** Runs the experiment on a suspect, and returns the proof that it breaks `claim`. */
-function expectConviction(
+function expectViolation(
   cluster: ConsistencyCluster,
   { definition, experiment, claim }: Trial & { readonly claim: Claim },
   conditions: Conditions,

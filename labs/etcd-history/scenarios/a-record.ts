@@ -38,7 +38,7 @@ const UNREACHABLE_REQUESTS = 6;
 const timeoutCodeOf = (drill: EtcdDrill) =>
   pickBySeed(drill, ['no-answer', 'unavailable'] as const);
 
-async function expectCalmOperations({ node, recorder }: Rounds): Promise<void> {
+async function expectFaultFreeOperations({ node, recorder }: Rounds): Promise<void> {
   const key = 'fresh';
   await recorder.rivalWrites(`${key}er`, 'another key');
   await recorder.expectOk(node, { kind: 'get', key });
@@ -105,7 +105,7 @@ const atomic: ServerScenario<'etcd'> = {
   lookAt: 'what can happen between two of your requests, and what does a missing key compare to?',
   async run(drill) {
     const rounds = new Rounds(drill);
-    await expectCalmOperations(rounds);
+    await expectFaultFreeOperations(rounds);
     await expectAtomic(drill, rounds, 'another');
     await expectAtomic(drill, rounds, 'the same');
     await expectPersistent(drill, rounds);

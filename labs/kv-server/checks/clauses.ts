@@ -126,7 +126,7 @@ export const leaseClauses: Clauses = [
     text: '`renew` says false once the lease is released or has a new holder. It says true to a holder that is in time, unless a message of this call is lost or late.',
     afterRecovery(cluster) {
       for (const client of cluster.clients.slice(0, 2))
-        leaseWorkload(cluster).expectCalmTurn(client);
+        leaseWorkload(cluster).expectLeaseCycle(client);
     },
   },
   {

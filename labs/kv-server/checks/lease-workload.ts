@@ -190,8 +190,8 @@ export class LeaseWorkload {
     });
   }
 
-  /** On a calm network an idle client gets the lease, renews it, and loses it by its release. */
-  expectCalmTurn(client: NodeId): void {
+  /** Without faults, an idle client gets the lease, renews it, and loses it by its release. */
+  expectLeaseCycle(client: NodeId): void {
     const expectCallEnds = () => {
       const hasEnded = () => !this.#pending.has(client);
       if (!this.#cluster.runUntil(hasEnded, this.leaseMs + TAKEOVER_MS)) this.failStuck(client);

@@ -38,7 +38,7 @@ function passLeaseOn(cluster: KvServerCluster): void {
   workload.acquire(c1);
   workload.expectHolder(c1);
   // What the holder does with a lease of another name has no effect on this one.
-  leaseWorkload(cluster, { leaseMs, name: 'other' }).expectCalmTurn(c1);
+  leaseWorkload(cluster, { leaseMs, name: 'other' }).expectLeaseCycle(c1);
   workload.renewEvery(c1, leaseMs / 4);
   let waiting: readonly NodeId[] = without(cluster.clients, c1);
   for (const client of waiting) workload.acquire(client);

@@ -53,10 +53,10 @@ export function expectTrueOutcome(
 export async function expectTrueAtEachStep(drill: Drill): Promise<void> {
   let key = FIRST_KEY;
   for (const loses of ['statement', 'reply'] as const) {
-    for (let step = 1, hasStruck = true; hasStruck && step <= STEPS_MAX; step++) {
+    for (let step = 1, wasInjected = true; wasInjected && step <= STEPS_MAX; step++) {
       const statements = endSessionsAt(drill, step, loses);
       await expectAllOrNothing(drill, key++);
-      hasStruck = statements() >= step;
+      wasInjected = statements() >= step;
     }
   }
   drill.intercept(undefined);

@@ -16,7 +16,7 @@ import {
 function rolesOf({ cluster, seed }: Drill) {
   const [n2, n3] = cluster.standbys;
   if (n2 === undefined || n3 === undefined) throw new Error('two standbys are needed');
-  return seed % 2 === 1 ? { late: n2, other: n3 } : { late: n3, other: n2 };
+  return seed % 2 === 1 ? { lagging: n2, other: n3 } : { lagging: n3, other: n2 };
 }
 
 function expectCaughtUp(
@@ -43,26 +43,26 @@ const intentionalDelay: ServerScenario = {
   lookAt: 'what is each of the standbys for?',
   async run(drill) {
     await createTables(drill);
-    const { late, other } = rolesOf(drill);
+    const { lagging, other } = rolesOf(drill);
     const { primary } = drill.cluster;
     await primary.sql('INSERT INTO inventory VALUES ($1, $2), ($3, $4), ($5, $6)', [
       primary.name,
       'takes all writes',
-      late.name,
+      lagging.name,
       'reads for the shop, as fresh as can be',
       other.name,
       'delayed on purpose: 30 minutes in which a slip can be undone',
     ]);
     await waitForStandbys(drill);
     await injectLag(drill, 'apply delay', other);
-    await injectLag(drill, drill.seed % 3 === 1 ? 'replay paused' : 'apply delay', late);
+    await injectLag(drill, drill.seed % 3 === 1 ? 'replay paused' : 'apply delay', lagging);
     const workload = await drill.workload({ to: () => primary.name });
     await writeWal(drill, 600);
-    await waitForLag(drill, late);
+    await waitForLag(drill, lagging);
     await waitForLag(drill, other);
     const target = await endOfWal(drill);
     await drill.repair();
-    await expectCaughtUp(drill, late, {
+    await expectCaughtUp(drill, lagging, {
       target,
       lookAt: 'which of the causes holds this standby back, and is it gone?',
     });
@@ -76,13 +76,13 @@ const intentionalDelay: ServerScenario = {
     });
     await workload.stop();
     const end = await endOfWal(drill);
-    await drill.eventually(() => hasReplayed(late, end), {
+    await drill.eventually(() => hasReplayed(lagging, end), {
       ruleId: 'late-again',
       rule: 'A repaired standby keeps up (handout, The contract)',
-      evidence: () => `${late.name} has not replayed ${end}, which was written after the repair`,
+      evidence: () => `${lagging.name} has not replayed ${end}, which was written after the repair`,
       lookAt: 'what has been ended: the lag, or its cause?',
     });
-    await drill.expectNoLostWrites(workload, late.name, 'has the standby replayed everything?');
+    await drill.expectNoLostWrites(workload, lagging.name, 'has the standby replayed everything?');
   },
 };
 
@@ -99,63 +99,66 @@ const forgottenTransaction: ServerScenario = {
   lookAt: 'whom does replay wait for, and how long may it?',
   async run(drill) {
     await createTables(drill);
-    const { late, other } = rolesOf(drill);
+    const { lagging, other } = rolesOf(drill);
     const { primary } = drill.cluster;
     await waitForStandbys(drill);
-    await injectLag(drill, 'query conflict', late);
-    const areBothLate = drill.seed % 2 === 0;
-    if (areBothLate) await injectLag(drill, 'replay paused', other);
+    await injectLag(drill, 'query conflict', lagging);
+    const areBothLagging = drill.seed % 2 === 0;
+    if (areBothLagging) await injectLag(drill, 'replay paused', other);
     await writeWal(drill, 300);
-    await waitForLag(drill, late);
-    if (areBothLate) await waitForLag(drill, other);
+    await waitForLag(drill, lagging);
+    if (areBothLagging) await waitForLag(drill, other);
     // The report begins when the rows to be removed are already invisible, so replay does not wait
     // for it.
-    const report = await late.connect('quarterly report');
+    const report = await lagging.connect('quarterly report');
     const { rows } = await report.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
     const running = report.query('SELECT count(*), pg_sleep(120) FROM accounts').catch(() => {});
     // At READ COMMITTED a transaction holds no snapshot between its statements.
-    const shop = await late.connect('shop');
+    const shop = await lagging.connect('shop');
     drill.atEnd(() => shop.close());
     const [idle] = (await shop.query('BEGIN; SELECT pg_backend_pid() AS pid')).rows;
-    drill.note(`${late.name}: the quarterly report runs, and the shop has begun a transaction`);
+    drill.note(`${lagging.name}: the quarterly report runs, and the shop has begun a transaction`);
 
     const target = await endOfWal(drill);
     await drill.repair();
     const sessionExists = async (pid: number | undefined) =>
-      (await late.sql('SELECT 1 FROM pg_stat_activity WHERE pid = $1', [pid])).length > 0;
-    await expectCaughtUp(drill, late, { target, lookAt: 'which session is replay waiting for?' });
+      (await lagging.sql('SELECT 1 FROM pg_stat_activity WHERE pid = $1', [pid])).length > 0;
+    await expectCaughtUp(drill, lagging, {
+      target,
+      lookAt: 'which session is replay waiting for?',
+    });
     await expectCaughtUp(drill, other, { target, lookAt: 'how many of the standbys were late?' });
     drill.expect(await sessionExists(rows[0]?.pid), {
       ruleId: 'report-ended',
       rule: 'Work that is in nobody’s way is not ended (handout, The contract)',
-      evidence: `the session "quarterly report" on ${late.name} was active, began after the conflict, and is gone`,
+      evidence: `the session "quarterly report" on ${lagging.name} was active, began after the conflict, and is gone`,
       lookAt: 'which sessions hold a snapshot that is old enough to be in the way?',
     });
     drill.expect(await sessionExists(idle?.pid), {
       ruleId: 'bystander-ended',
       rule: 'Sessions that hold nothing back are not ended (handout, The contract)',
-      evidence: `the session "shop" on ${late.name} was idle in a transaction that held no snapshot, and is gone`,
+      evidence: `the session "shop" on ${lagging.name} was idle in a transaction that held no snapshot, and is gone`,
       lookAt: 'which column of pg_stat_activity says whether a session holds a snapshot?',
     });
     // The report is over before the next conflict, or it would be in the way of that one.
-    await late.sql('SELECT pg_terminate_backend($1)', [rows[0]?.pid]);
+    await lagging.sql('SELECT pg_terminate_backend($1)', [rows[0]?.pid]);
     await running;
     await report.close();
 
-    const pid = await forgetTransaction(drill, late);
-    drill.note(`${late.name}: somebody forgets a transaction again`);
+    const pid = await forgetTransaction(drill, lagging);
+    drill.note(`${lagging.name}: somebody forgets a transaction again`);
     await writeWal(drill, 300);
     const [held] = await primary.sql<{ held: number }>(
       'SELECT max(age(backend_xmin)) AS held FROM pg_stat_replication',
     );
     const end = await endOfWal(drill);
     await drill.eventually(
-      () => hasReplayed(late, end),
+      () => hasReplayed(lagging, end),
       {
         ruleId: 'late-again',
         rule: 'The standby recovers from the next forgotten transaction without an operator (handout, The contract)',
         evidence: () =>
-          `${late.name} has not replayed ${end}: session ${pid} has been idle in its transaction since it read`,
+          `${lagging.name} has not replayed ${end}: session ${pid} has been idle in its transaction since it read`,
         lookAt:
           'which setting says how long replay of streamed WAL may wait for a reader, and which how long a session may idle?',
       },

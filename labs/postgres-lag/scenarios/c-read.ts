@@ -65,7 +65,7 @@ async function expectRead(
   });
 }
 
-async function expectOddValues(drill: Drill): Promise<void> {
+async function expectEdgeCaseValues(drill: Drill): Promise<void> {
   const lookAt =
     'what does a node answer for an empty value, for one with a quote, and for no row?';
   for (const wanted of ['', "o'clock"]) {
@@ -75,16 +75,16 @@ async function expectOddValues(drill: Drill): Promise<void> {
   }
 }
 
-/** Answers the statement with this number among those that go to a standby through `strike`. */
+/** Routes statement number `step`, counting only those sent to standbys, through `interceptor`. */
 function atStandbyStatement(
   drill: Drill,
   step: number,
-  strike: (perform: () => Promise<unknown>) => Promise<unknown>,
+  interceptor: (perform: () => Promise<unknown>) => Promise<unknown>,
 ): void {
   let count = 0;
   drill.intercept(({ node, op }, perform) =>
     node !== 'n1' && (op === 'sql' || op === 'query') && ++count === step
-      ? strike(perform)
+      ? interceptor(perform)
       : perform(),
   );
 }
@@ -114,7 +114,7 @@ async function catchUpDuringRead(drill: Drill): Promise<void> {
   await onStandbys('SELECT pg_wal_replay_resume()');
 }
 
-/** Breaks the connection to a standby that is far enough, at each statement of a read in turn. */
+/** Breaks the connection to a standby that has caught up, at each statement of a read in turn. */
 async function failDuringRead(drill: Drill): Promise<void> {
   const token = await drill.call<string>('write', ['steady', 'there']);
   await waitForStandbys(drill);
@@ -168,7 +168,7 @@ const fresh: ServerScenario = {
       evidence: `50 reads of what all nodes had replayed long ago sent ${share / 2} statements to n1`,
       lookAt: 'who could have answered these reads, including those of a key that does not exist?',
     });
-    await expectOddValues(drill);
+    await expectEdgeCaseValues(drill);
   },
 };
 

@@ -43,7 +43,7 @@ export class Lag {
   readonly #polls = new Map<string, { count: number; readonly sinceMs: number }>();
   #isOver = false;
   #isPromoting = false;
-  #canRelapse = true;
+  #canRestartLag = true;
 
   /** The links from the master to the `lagging` replicas are cut already. */
   constructor(drill: RedisDrill, workload: Workload, lagging: readonly RedisServer[]) {
@@ -57,10 +57,10 @@ export class Lag {
     const { node, text } = request;
     this.#isPromoting ||= PROMOTION.test(text);
     if (this.#isPromoting || COORDINATED_FAILOVER.test(text)) {
-      this.#canRelapse = false;
+      this.#canRestartLag = false;
       if (!this.#isOver && (!this.#isPromoting || (await this.#isPromoted()))) this.#end();
-    } else if (this.#canRelapse && node === rolesOf(this.#drill).master.name && FENCE.test(text))
-      await this.#relapse();
+    } else if (this.#canRestartLag && node === rolesOf(this.#drill).master.name && FENCE.test(text))
+      await this.#restartLag();
     else if (!this.#isOver && (await this.#isPolling(request))) this.#end();
   }
 
@@ -81,13 +81,13 @@ export class Lag {
   }
 
   /**
-   * Leaves the replicas without the last writes before the fence only. An offset that the runbook
-   * has read earlier, or waited for earlier, then does not cover them.
+   * Makes the replicas miss only the last writes before the fence. An offset that the runbook has
+   * read earlier, or waited for earlier, then does not cover them.
    */
-  async #relapse(): Promise<void> {
+  async #restartLag(): Promise<void> {
     const drill = this.#drill;
     const { master, successor } = rolesOf(drill);
-    this.#canRelapse = false;
+    this.#canRestartLag = false;
     drill.cluster.links.heal();
     await catchUp(drill, master, successor);
     for (const { name } of this.#lagging) drill.cluster.links.cut(master.name, name);

@@ -25,14 +25,14 @@ const beforeWrite =
   };
 
 /**
- * Faults in the middle of a write: the successor gets the entry, and the master never hears so.
- * Then the master is cut off or, with an even seed, dies.
+ * Faults in the middle of a write: the successor gets the entry, and the master never gets its
+ * acknowledgement. Then the master is cut off or, with an even seed, dies.
  */
 function afterReplication(drill: RedisDrill, entry: string): AppendFaults {
   const { master, successor, other } = rolesOf(drill);
   const { links } = drill.cluster;
   const isWrite = firstWith(entry);
-  let hasStruck = false;
+  let isInjected = false;
   return {
     before(request) {
       if (!isWrite(request)) return;
@@ -40,8 +40,8 @@ function afterReplication(drill: RedisDrill, entry: string): AppendFaults {
       links.cut(master.name, other.name);
     },
     async after() {
-      if (hasStruck || (await master.command('LPOS', LEDGER, entry)) === null) return;
-      hasStruck = true;
+      if (isInjected || (await master.command('LPOS', LEDGER, entry)) === null) return;
+      isInjected = true;
       await catchUp(drill, master, successor);
       links.cut(master.name, successor.name);
       const dies = drill.seed % 2 === 0;

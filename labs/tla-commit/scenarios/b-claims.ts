@@ -23,7 +23,7 @@ const findsTwoOutcomes = (protocol: string, bug: string): ModelCheck => ({
   evidence: `they accept ${bug}`,
 });
 
-const findsHastyCommit = (participants: readonly string[]): ModelCheck => ({
+const findsPrematureCommit = (participants: readonly string[]): ModelCheck => ({
   protocol: 'LabHasty',
   constants: { Participant: `{${participants.map((name) => `"${name}"`).join(', ')}}` },
   shownBy: 'Unanimous',
@@ -70,8 +70,8 @@ export const claims: Part<SpecificationScenario> = {
       points: 5,
       lookAt: 'what must be true of every participant once the decision is "committed"?',
       checks: [
-        findsHastyCommit(['a', 'b']),
-        findsHastyCommit(['a', 'b', 'c']),
+        findsPrematureCommit(['a', 'b']),
+        findsPrematureCommit(['a', 'b', 'c']),
         acceptsCorrectProtocol,
       ],
     },

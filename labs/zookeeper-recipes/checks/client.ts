@@ -77,25 +77,29 @@ export async function connectionLoss(op: string): Promise<never> {
 }
 
 /** Runs `action`, in which one request of the client suffers the fault. */
-type Strike = <T>(client: Client, fault: Fault, action: () => Promise<T>) => Promise<T>;
+type WithFault = <T>(client: Client, fault: Fault, action: () => Promise<T>) => Promise<T>;
 
-/** Runs a round that strikes the first request, then the second, until an action has no more. */
-export async function atEachRequest(round: (strike: Strike) => Promise<void>): Promise<void> {
+/**
+ * Runs a round with a fault at the first request, then at the second, until the action has no more
+ * requests.
+ */
+export async function atEachRequest(round: (withFault: WithFault) => Promise<void>): Promise<void> {
   for (let step = 1; step <= STEPS_MAX; step++) {
     let count = 0;
     await round(async (client, fault, action) => {
-      let struck: Promise<unknown> | undefined;
+      let faultedRequest: Promise<unknown> | undefined;
       client.fault = async (op, perform) => {
-        // Later requests wait for the one that is struck, because a session keeps their order.
-        if (++count !== step) return struck ? struck.then(perform, perform) : perform();
-        struck = fault(op, perform);
-        return struck;
+        // Later requests wait for the faulted one, because a session keeps their order.
+        if (++count !== step)
+          return faultedRequest ? faultedRequest.then(perform, perform) : perform();
+        faultedRequest = fault(op, perform);
+        return faultedRequest;
       };
       const result = action();
       await result.catch(() => {});
       client.fault = undefined;
       // A check that fails within the fault ends the run, even if the submission catches it.
-      await struck?.catch((error) => {
+      await faultedRequest?.catch((error) => {
         if (!(error instanceof ZooKeeperError)) throw error;
       });
       return result;

@@ -1,4 +1,4 @@
-/** Part A: a server that is cut off goes on answering reads. No fault here ends with time. */
+/** Part A: a server that is cut off goes on answering reads. No fault here ends on a timer. */
 import { casRegister, judgeHistory, type ServerScenario } from 'faultlab';
 import { violation } from '../checks/clauses.ts';
 import {
@@ -121,7 +121,7 @@ const counter: ServerScenario<'zookeeper'> = {
       await alice.session.sync(path);
       return perform();
     };
-    await atEachRequest((strike) => strike(alice, overtake, increment));
+    await atEachRequest((withFault) => withFault(alice, overtake, increment));
     let conflicts = 0;
     alice.fault = async (op, perform) => {
       if (op === 'set' && conflicts++ < CONFLICTS_IN_A_ROW) await rivalIncrements();

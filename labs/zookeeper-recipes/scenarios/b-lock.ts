@@ -1,4 +1,7 @@
-/** Part B: a rival, a lost message or the end of a session strikes at each request of a call. */
+/**
+ * Part B: a competing client, a lost message or a session expiry is injected at each request of a
+ * call.
+ */
 import type { ServerScenario } from 'faultlab';
 import {
   atEachRequest,
@@ -23,7 +26,7 @@ async function setUpLock(drill: ZooKeeperDrill) {
   const [alice, bob] = [await connect('alice'), await connect('bob')];
   alice.clockSkewMs = HOUR_MS;
   // Each of the two gets each role, so the order of their session ids decides nothing.
-  const casts = [
+  const rolePairs = [
     [alice, bob],
     [bob, alice],
   ] as const;
@@ -36,7 +39,7 @@ async function setUpLock(drill: ZooKeeperDrill) {
     alice,
     bob,
     lock,
-    casts: drill.seed % 2 ? casts : casts.toReversed(),
+    rolePairs: drill.seed % 2 ? rolePairs : rolePairs.toReversed(),
   };
 }
 
@@ -47,13 +50,13 @@ const exclusion: ServerScenario<'zookeeper'> = {
   nodes: 1,
   lookAt: 'what can a rival do between two of your requests?',
   async run(drill) {
-    const { admin, connect, alice, bob, casts, lock } = await setUpLock(drill);
-    for (const [client, rival] of casts) {
+    const { admin, connect, alice, bob, rolePairs, lock } = await setUpLock(drill);
+    for (const [client, rival] of rolePairs) {
       await lock.acquire(client);
       await lock.tryAcquire(rival);
       await lock.endRound();
-      await atEachRequest(async (strike) => {
-        await strike(
+      await atEachRequest(async (withFault) => {
+        await withFault(
           client,
           (_, perform) => lock.tryAcquire(rival).then(perform),
           () => lock.tryAcquire(client),
@@ -62,9 +65,9 @@ const exclusion: ServerScenario<'zookeeper'> = {
         await lock.endRound();
       });
       // A znode that the client has seen may be gone at its next request.
-      await atEachRequest(async (strike) => {
+      await atEachRequest(async (withFault) => {
         await lock.acquire(rival);
-        await strike(
+        await withFault(
           client,
           (_, perform) => lock.release().then(perform),
           () => lock.tryAcquire(client),
@@ -72,9 +75,9 @@ const exclusion: ServerScenario<'zookeeper'> = {
         await lock.endRound();
       });
     }
-    await atEachRequest(async (strike) => {
+    await atEachRequest(async (withFault) => {
       const carol = await connect('carol');
-      await strike(
+      await withFault(
         carol,
         (_, perform) => lock.expire(carol).then(perform),
         () => lock.tryAcquire(carol),
@@ -101,8 +104,8 @@ const losses: ServerScenario<'zookeeper'> = {
   nodes: 1,
   lookAt: 'after connection-loss, how do you find out whether your request took effect?',
   async run(drill) {
-    const { casts, lock } = await setUpLock(drill);
-    for (const [client, rival] of casts) {
+    const { rolePairs, lock } = await setUpLock(drill);
+    for (const [client, rival] of rolePairs) {
       for (const lost of ['reply', 'request']) {
         const lose =
           (meanwhile?: () => Promise<unknown>): Fault =>
@@ -112,19 +115,19 @@ const losses: ServerScenario<'zookeeper'> = {
             await meanwhile?.();
             return connectionLoss(op);
           };
-        await atEachRequest(async (strike) => {
-          await strike(client, lose(), () => lock.acquire(client));
+        await atEachRequest(async (withFault) => {
+          await withFault(client, lose(), () => lock.acquire(client));
           await lock.tryAcquire(rival);
           await lock.endRound();
         });
-        await atEachRequest(async (strike) => {
+        await atEachRequest(async (withFault) => {
           await lock.acquire(rival);
-          await strike(client, lose(), () => lock.tryAcquire(client));
+          await withFault(client, lose(), () => lock.tryAcquire(client));
           await lock.endRound();
         });
-        await atEachRequest(async (strike) => {
+        await atEachRequest(async (withFault) => {
           await lock.acquire(client);
-          await strike(
+          await withFault(
             client,
             lose(() => lock.tryAcquire(rival)),
             () => lock.release(),
@@ -165,25 +168,25 @@ const fence: ServerScenario<'zookeeper'> = {
     };
     const takeOver = async () => storage.write(bob, await lock.acquire(bob), 'holder');
 
-    const unaware = await firstHolder();
-    await storage.write(unaware.client, unaware.hold, 'holder');
+    const staleHolder = await firstHolder();
+    await storage.write(staleHolder.client, staleHolder.hold, 'holder');
     drill.cluster.links.isolate(follower.name);
     drill.note(`${follower.name}, which has the session of alice, is cut off`);
-    await lock.expire(unaware.client, () => unaware.client.session.expireAt(leader));
+    await lock.expire(staleHolder.client, () => staleHolder.client.session.expireAt(leader));
     await takeOver();
     // Alice learns of the expiry only from a request that needs the leader.
-    unaware.client.fault = async (op, perform) => {
-      if (NEEDS_LEADER.includes(op)) void unaware.client.session.close().catch(() => {});
+    staleHolder.client.fault = async (op, perform) => {
+      if (NEEDS_LEADER.includes(op)) void staleHolder.client.session.close().catch(() => {});
       return perform();
     };
-    await unaware.writeLate();
+    await staleHolder.writeLate();
     drill.cluster.links.heal();
     drill.note(`${follower.name} is connected again`);
     await lock.endRound();
 
-    await atEachRequest(async (strike) => {
+    await atEachRequest(async (withFault) => {
       const { client, writeLate } = await firstHolder();
-      await strike(
+      await withFault(
         client,
         (_, perform) => lock.expire(client).then(takeOver).then(perform),
         writeLate,
@@ -192,11 +195,11 @@ const fence: ServerScenario<'zookeeper'> = {
       await writeLate();
     });
     // The late write lands in the middle of the successor's first one.
-    await atEachRequest(async (strike) => {
+    await atEachRequest(async (withFault) => {
       const { client, writeLate } = await firstHolder();
       await lock.expire(client);
       const hold = await lock.acquire(bob);
-      await strike(
+      await withFault(
         bob,
         (_, perform) => writeLate().then(perform),
         () => storage.write(bob, hold, 'holder'),

@@ -1,7 +1,12 @@
 /** The contract, from which the handout's rules are generated. */
 import type { SimulatedClause } from 'faultlab';
 import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
-import { expectFinalBalances, expectRecovery, RECOVERY_DEADLINE_MS, SETTLE_MS } from './books.ts';
+import {
+  expectFinalBalances,
+  expectRecovery,
+  RECOVERY_DEADLINE_MS,
+  SETTLE_MS,
+} from './balances.ts';
 import { CHARGEABLE_BALANCE_MAX } from './ledger.ts';
 import type { BillingContract } from './types.ts';
 

@@ -5,7 +5,12 @@
  */
 import type { WireMessage } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { expectFinalBalances, expectRecovery, runNormally, watchCharges } from '../checks/books.ts';
+import {
+  expectFinalBalances,
+  expectRecovery,
+  runNormally,
+  watchCharges,
+} from '../checks/balances.ts';
 import { DELAY_MAX_MS, FAULT_MS, isBillingMessage } from '../checks/envelope.ts';
 import { FEW_ACCOUNTS, type LedgerOptions, ledgerOf, type TrueLedger } from '../checks/ledger.ts';
 import type { BillingCluster } from '../checks/types.ts';

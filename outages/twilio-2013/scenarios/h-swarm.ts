@@ -1,6 +1,6 @@
 /** The swarm: any faults of the envelope, together and set off by each other. */
 import { type Hunt, swarm } from 'faultlab';
-import { awaitRightConfiguration, watchCharges } from '../checks/books.ts';
+import { awaitRightConfiguration, watchCharges } from '../checks/balances.ts';
 import { clauses } from '../checks/clauses.ts';
 import { ENVELOPE, type StoreFault } from '../checks/envelope.ts';
 import { FEW_ACCOUNTS, ledgerOf } from '../checks/ledger.ts';

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { checkRequestOfFile } from '../../../checkers/check-request.ts';
 import type { Claim } from '../../../checkers/claim.ts';
 import { HistoryReader } from '../../../checkers/formats/read.ts';
-import { judgeQuestion } from '../../../checkers/judge.ts';
-import { questionOfFile } from '../../../checkers/question.ts';
+import { judgeRequest } from '../../../checkers/judge.ts';
 import { accessibilityProblemsIn } from '../../../testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
 import { kvStore, runStore } from '../../../testing/histories/stores.ts';
@@ -56,8 +56,8 @@ describe.skipIf(CHROMIUM === undefined)(
       const reader = new HistoryReader();
       reader.push(text);
       const { operations, annotations, showTime } = reader.end();
-      const question = questionOfFile(operations, { ...claim, showTime }, reader);
-      const judgement = judgeQuestion(question);
+      const question = checkRequestOfFile(operations, { ...claim, showTime }, reader);
+      const judgement = judgeRequest(question);
       const file = join(folder, 'page.html');
       writeFileSync(
         file,

@@ -22,7 +22,7 @@ const BATCH_CHARS = 16_000;
 /** A snapshot is taken early when the commands since the last one have this many characters. */
 const SNAPSHOT_CHARS = 8000;
 /** A request that has no answer after this long is refused, and its client asks again. */
-const PATIENCE_MS = 1500;
+const REQUEST_TIMEOUT_MS = 1500;
 
 const REFUSED: Reply = { ok: false, error: 'not-leader' };
 
@@ -50,7 +50,7 @@ export default class Server implements StateMachine {
   readonly #batch: { readonly json: string; readonly waiter: Waiter }[] = [];
   #linger: ReturnType<typeof setTimeout> | undefined;
 
-  /** Gets for the next round. One that is under way began too early for them. */
+  /** Gets that wait for the next ReadIndex round. The one in flight began before they arrived. */
   readonly #reads: Read[] = [];
   #confirming = false;
 
@@ -144,7 +144,7 @@ export default class Server implements StateMachine {
     const reply = new Promise<Reply>((settle) => {
       resolve = settle;
     });
-    const timer = setTimeout(() => waiter.answer(REFUSED), PATIENCE_MS);
+    const timer = setTimeout(() => waiter.answer(REFUSED), REQUEST_TIMEOUT_MS);
     const waiter: Waiter = {
       poll,
       answer: (value) => {

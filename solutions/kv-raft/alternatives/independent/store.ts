@@ -2,7 +2,7 @@
 import type { NodeId } from 'faultlab/node';
 import type { Operation, RequestArgs, Result } from '../../contract.ts';
 
-/** The last write of a client, and what it gave. */
+/** The last write of a client, and its result. */
 export interface Session {
   readonly seq: number;
   readonly result: Result;
@@ -14,7 +14,7 @@ export class Store {
   readonly #values: Map<string, string>;
   readonly #sessions: Map<NodeId, Session>;
 
-  /** An empty store, or the one that gave `data` from {@link serialize}. */
+  /** Creates an empty store, or restores one from the result of {@link serialize}. */
   constructor(data?: string) {
     const [values, sessions]: Image = data === undefined ? [[], []] : JSON.parse(data);
     this.#values = new Map(values);

@@ -10,8 +10,8 @@ import {
   isNamedClaim,
   isTransactionClaim,
   type NamedClaim,
-  requireClaim,
   type TransactionClaim,
+  validateClaim,
 } from './claim.ts';
 import { Clock } from './clock.ts';
 import { defineModel } from './define-model.ts';
@@ -19,10 +19,10 @@ import { counterReader, queueReader, setReader } from './formats/collections.ts'
 import { expandDrains } from './formats/drains.ts';
 import { HistoryError } from './formats/form.ts';
 import {
+  distinguishesEmptyFromMissing,
   kvReaderFor,
   mutexReader,
   registerReader,
-  tellsEmptyFromMissing,
 } from './formats/objects.ts';
 import { type ModelReader, readOperations } from './formats/reader.ts';
 import type { RawOperation } from './formats/recording.ts';
@@ -68,12 +68,12 @@ type TypedCheckRequest =
  * Builds the request for a history from a program. @throws {MalformedHistory | ModelError |
  * TypeError}
  */
-export function questionOf(history: RecordedHistory, claim: Claim): CheckRequest {
-  return { ...programQuestion(history, claim), recorded: history.length };
+export function checkRequestOf(history: RecordedHistory, claim: Claim): CheckRequest {
+  return { ...programRequest(history, claim), recorded: history.length };
 }
 
-function programQuestion(recorded: RecordedHistory, given: Claim): TypedCheckRequest {
-  requireClaim(given);
+function programRequest(recorded: RecordedHistory, given: Claim): TypedCheckRequest {
+  validateClaim(given);
   const clock = new Clock();
   const history = validated(recorded, clock);
   const claim = { ...given, showTime: given.showTime ?? clock.show };
@@ -81,13 +81,13 @@ function programQuestion(recorded: RecordedHistory, given: Claim): TypedCheckReq
   // The checkers of transactions validate their shape as they read them.
   if (isTransactionClaim(claim))
     return { type: 'transactions', history: history as TransactionHistory, claim };
-  if (!isNamedClaim(claim) && !isInvariantClaim(claim)) return ownModelQuestion(history, claim);
+  if (!isNamedClaim(claim) && !isInvariantClaim(claim)) return customModelRequest(history, claim);
   try {
-    const question = builtInQuestion(unpacked(asVerbatim(history)), claim, { isEtcdLog: false });
+    const request = builtInRequest(unpacked(asVerbatim(history)), claim, { isEtcdLog: false });
     // The readers used each operation's position as its line number, so restore the real one.
-    for (const read of question.history)
+    for (const read of request.history)
       Object.assign(read, { line: history[read.line! - 1]!.line });
-    return question;
+    return request;
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const advice = error.todo === undefined ? '' : ` (${error.todo})`;
@@ -99,24 +99,24 @@ function programQuestion(recorded: RecordedHistory, given: Claim): TypedCheckReq
  * Builds the request for a history from a file. @throws {HistoryError | MalformedHistory |
  * ModelError | TypeError}
  */
-export function questionOfFile(
+export function checkRequestOfFile(
   raw: readonly RawOperation[],
   claim: Claim,
   source: Source,
 ): CheckRequest {
-  return { ...fileQuestion(raw, claim, source), recorded: raw.length };
+  return { ...fileRequest(raw, claim, source), recorded: raw.length };
 }
 
 interface Source {
   readonly isEtcdLog: boolean;
 }
 
-function fileQuestion(
+function fileRequest(
   raw: readonly RawOperation[],
   claim: Claim,
   source: Source,
 ): TypedCheckRequest {
-  requireClaim(claim);
+  validateClaim(claim);
   if (needsSequentialClients(claim)) requireSequentialClients(raw);
   if (isTransactionClaim(claim)) {
     const values = new ValueInterner();
@@ -133,8 +133,8 @@ function fileQuestion(
     throw new HistoryError(withoutInvocation.line, `${what} (:type :invoke)`);
   }
   return isNamedClaim(claim) || isInvariantClaim(claim)
-    ? builtInQuestion(unpacked(raw), claim, source)
-    : ownModelQuestion(raw.map(asOperation), claim);
+    ? builtInRequest(unpacked(raw), claim, source)
+    : customModelRequest(raw.map(asOperation), claim);
 }
 
 function needsSequentialClients(claim: Claim): boolean {
@@ -144,7 +144,7 @@ function needsSequentialClients(claim: Claim): boolean {
   return isWeak(consistency) || anomaliesForbiddenBy(consistency).includes('G0-process');
 }
 
-function ownModelQuestion(
+function customModelRequest(
   history: History,
   claim: Exclude<Claim, { readonly model: string }>,
 ): TypedCheckRequest {
@@ -153,7 +153,7 @@ function ownModelQuestion(
   return { type: 'objects', history, claim: { ...claim, model } };
 }
 
-function builtInQuestion(
+function builtInRequest(
   raw: readonly RawOperation[],
   claim: NamedClaim | InvariantClaim,
   { isEtcdLog }: Source,
@@ -166,7 +166,7 @@ function builtInQuestion(
   const { model: name, initial = null } = claim;
   const registers = () => registerReader({ initial, isFailedCasObserved: isEtcdLog });
   const readers: Record<typeof name, () => ModelReader<unknown, unknown, unknown>> = {
-    kv: () => (tellsEmptyFromMissing(raw) ? registers() : kvReaderFor(initial)),
+    kv: () => (distinguishesEmptyFromMissing(raw) ? registers() : kvReaderFor(initial)),
     register: registers,
     cas: registers,
     mutex: () => mutexReader,

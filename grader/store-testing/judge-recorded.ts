@@ -1,7 +1,8 @@
 /** Judges a recorder or a plain history, and keeps what its page needs. */
+
+import { checkRequestOf } from '../checkers/check-request.ts';
 import type { Claim } from '../checkers/claim.ts';
-import { judgeQuestion } from '../checkers/judge.ts';
-import { questionOf } from '../checkers/question.ts';
+import { judgeRequest } from '../checkers/judge.ts';
 import type { RecordedHistory } from '../checkers/validate.ts';
 import type { HistoryPageOptions } from '../viewer/history/convert.ts';
 import { Recorder } from './recorder.ts';
@@ -15,10 +16,10 @@ const showMs = (ms: number) => `${ms.toFixed(3)} ms`;
 export function judgeRecorded(recorded: Recorded, claim: Claim): JudgedHistory {
   const question =
     recorded instanceof Recorder
-      ? questionOf(recorded.history, { showTime: showMs, ...claim })
-      : questionOf(recorded, claim);
+      ? checkRequestOf(recorded.history, { showTime: showMs, ...claim })
+      : checkRequestOf(recorded, claim);
   const annotations = recorded instanceof Recorder ? recorded.annotations : [];
-  return { question, judgement: judgeQuestion(question), annotations };
+  return { question, judgement: judgeRequest(question), annotations };
 }
 
 export async function pageOf(judged: JudgedHistory, title: string): Promise<string> {
