@@ -81,7 +81,7 @@ function absentClient(cluster: KvServerCluster): void {
   cluster.filter((message) => (isPut(message, 'reply') && message.to === c1 ? 'drop' : undefined));
   cluster.note(`the reply to the put of ${c1} is lost`);
   kvWorkload(cluster).put(c1, key, 0);
-  cluster.runUntil(() => cluster.faultCount('dropped') > 0, 100);
+  cluster.runUntil(() => cluster.faultCount('filtered') > 0, 100);
   cluster.cut(c1, SERVER);
   cluster.run(VERY_LONG_MS);
   kvWorkload(cluster).put(c2, key, 1);

@@ -15,7 +15,7 @@ import {
 } from '../checks/copies.ts';
 import type { Put } from '../checks/history.ts';
 import { randomScenario } from '../checks/nemesis.ts';
-import { newKey } from '../checks/placement.ts';
+import { newKey, newKeysOf } from '../checks/placement.ts';
 import { expectSpaceFreed, pollUntil, stores, tableBytesOn } from '../checks/tables.ts';
 import { paddedTo } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
@@ -27,6 +27,9 @@ const common = { nodes: 5, points: 2 };
 
 /** A value of this length is more than all else that a stand-in may keep. */
 const LONG_VALUE_CHARS = 8000;
+
+/** A store may hand off to one owner at a time. With so many keys, each is likely to have a hint. */
+const HINTED_KEYS = 8;
 
 const carriesValueOf = ({ body }: WireMessage, { value }: Put) =>
   JSON.stringify([body]).includes(`${value}`);
@@ -59,28 +62,30 @@ function putWhenHandoffLeaves(cluster: LeaderlessCluster, workload: Workload): v
 
 /**
  * Many stores turn to a stand-in only after a timeout, when a handoff is long over. So the stand-in
- * is paused, and finds both its timer and the put waiting when it resumes.
+ * is paused, and finds both its timer and the puts waiting when it resumes.
  */
 function putWhenHandoffIsDue(cluster: LeaderlessCluster, workload: Workload): void {
   const { key, owners, others } = newKey(cluster);
   const [d, e] = others;
+  const keys = [key, ...newKeysOf(cluster, owners, HINTED_KEYS - 1)];
+  const beginPuts = () => keys.map((each) => workload.beginPut(e, each, 'sloppy'));
   cluster.partition(owners, others);
-  workload.put(e, key, 'sloppy');
+  workload.expectSuccess(beginPuts());
   cluster.pause(d);
   cluster.run(5000);
   let isOnItsWay = false;
-  const second = workload.beginPut(e, key, 'sloppy');
+  const laterPuts = beginPuts();
   cluster.filter((message) => {
-    const hasSecond = carriesValueOf(message, second);
-    isOnItsWay ||= message.to === d && hasSecond;
+    const hasLaterPut = laterPuts.some((put) => carriesValueOf(message, put));
+    isOnItsWay ||= message.to === d && hasLaterPut;
     if (!owners.includes(message.to)) return undefined;
-    return message.from === e || hasSecond ? 'drop' : 70;
+    return message.from === e || hasLaterPut ? 'drop' : 70;
   });
   cluster.runUntil(() => isOnItsWay, ANSWER_MS);
   cluster.heal();
   cluster.resume(d);
-  cluster.note(`${second.value} reaches no owner until ${e} is gone`);
-  workload.awaitAll([second]);
+  cluster.note(`the second put of each key reaches no owner until ${e} is gone`);
+  workload.awaitAll(laterPuts);
   cluster.crash(e);
   cluster.filter(undefined);
   expectHandedOff(cluster, { owners: 1 });

@@ -9,6 +9,7 @@ import { writeAsPair } from '../checks/pairs.ts';
 import { newKey, newKeysOf, preferenceListOf } from '../checks/placement.ts';
 import { LONG_RUN, SWARM } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
+import { pollUntil, stores } from '../checks/tables.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
 import { scriptedScenario } from '../checks/workload.ts';
 
@@ -97,6 +98,11 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
         cluster.partition([gone, ...others], without(owners, gone));
         cluster.run(5000);
         putAll(newKeysOf(cluster, owners, BLOCKING_HINTS));
+      } else {
+        // A stand-in that passes its hint to the other one leaves the put on a single node.
+        const isOnlyOnGone = () =>
+          without(others, gone).every((node) => !stores(cluster, node, key));
+        pollUntil(cluster, isOnlyOnGone, { everyMs: 250, withinMs: 5000 });
       }
       cluster.crash(gone);
       cluster.heal();

@@ -113,6 +113,12 @@ export class Store {
 
   /** Injects the fault of a trigger event, until `forMs` later or until {@link endFault}. */
   injectFault(event: Disturbance): void {
+    this.beginFault(event);
+    this.#cluster.after(event.forMs, () => this.endFault(event));
+  }
+
+  /** The fault lasts until {@link endFault}. */
+  beginFault(event: Disturbance): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
@@ -138,7 +144,6 @@ export class Store {
         });
         break;
     }
-    cluster.after(event.forMs, () => this.endFault(event));
   }
 
   endFault(event: Disturbance): void {

@@ -149,7 +149,7 @@ export function everyLinkCounts(cluster: Cluster<PartialPartitionContract>): voi
   for (const omitted of events) {
     const fromMs = cluster.nowMs;
     const others = events.filter((event) => event !== omitted);
-    for (const event of others) store.injectFault({ ...event, forMs: SETTLE_WITHIN_MS });
+    for (const event of others) store.beginFault(event);
     const settles = settlesWithin(cluster, store, SETTLE_WITHIN_MS);
     cluster.expect(settles, {
       ruleId: 'superfluous',
