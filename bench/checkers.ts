@@ -18,6 +18,7 @@ import {
   recorded,
   WHY_NO_RECORDINGS,
 } from '../grader/testing/histories/recorded.ts';
+import { median } from './parts/median.ts';
 
 /** The times on the machine where Porcupine was measured. */
 const BASELINE_MS = { goEtcd: 395.4, goC50Ok: 185.5, fixedWork: 14 };
@@ -28,14 +29,14 @@ const cpuMs = () => {
 };
 
 /** Median CPU time of some runs, in milliseconds; the first warms up. */
-function median(run: () => void, times = 9): number {
+function medianCpuMs(run: () => void, times = 9): number {
   run();
   const all = Array.from({ length: times }, () => {
     const before = cpuMs();
     run();
     return cpuMs() - before;
   });
-  return all.sort((a, b) => a - b)[times >> 1] ?? Number.NaN;
+  return median(all);
 }
 
 /** A calibration workload that resembles a search: integers in a table, strings in a map. */
@@ -60,13 +61,13 @@ function compareWithPorcupine(): void {
   const kvLog = (name: string) =>
     readOperations(kvReader, readHistory(readRecording(`porcupine/kv/${name}.txt`)));
 
-  const calibrationMs = median(fixedWork);
+  const calibrationMs = medianCpuMs(fixedWork);
   const scale = calibrationMs / BASELINE_MS.fixedWork;
-  const etcdMs = median(() => {
+  const etcdMs = medianCpuMs(() => {
     for (const log of logs) checkLinearizability(etcd.model, log);
   });
   const ok = kvLog('c50-ok');
-  const okMs = median(() => checkLinearizability(kvReader.model, ok));
+  const okMs = medianCpuMs(() => checkLinearizability(kvReader.model, ok));
   const ratio = (ms: number, go: number) => `${(ms / (go * scale)).toFixed(2)} × Go`;
   console.log(
     `fixed work           ${calibrationMs.toFixed(0)} ms, ${scale.toFixed(2)} × the time there`,
@@ -84,7 +85,7 @@ function compareWithPorcupine(): void {
     if (verdict !== 'violated') throw new Error(`key ${key} of c50-bad: ${verdict}`);
     slowest = Math.max(
       slowest,
-      median(() => checkLinearizability(kvReader.model, part), 3),
+      medianCpuMs(() => checkLinearizability(kvReader.model, part), 3),
     );
   }
   console.log(`c50-bad, each key    ${slowest.toFixed(1)} ms at most, all decided   (bar 200 ms)`);
@@ -113,7 +114,7 @@ function gradingHistory(size: number) {
   });
 }
 const grading = gradingHistory(20_000);
-const gradingMs = median(() => {
+const gradingMs = medianCpuMs(() => {
   const { verdict } = checkLinearizability(versionedKv, grading);
   if (verdict !== 'ok') throw new Error(verdict);
 }, 5);

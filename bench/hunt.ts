@@ -12,6 +12,7 @@ import { asSimulated, huntsOf } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
 import { openSession } from '../grader/runners/simulation/open.ts';
 import type { SimulationSession } from '../grader/runners/simulation/session.ts';
+import { median } from './parts/median.ts';
 
 const { LAB = 'raft', MUTANTS, HUNTS, LIMIT = '60', SEED = '1' } = process.env;
 const entry = syllabus.find(({ slug }) => slug === LAB);
@@ -64,8 +65,7 @@ async function search(session: SimulationSession): Promise<[how: string, seconds
   }
 }
 
-const median = times.sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? Number.NaN;
 const found = times.filter(Number.isFinite).length;
 console.log(
-  `${found} of ${times.length} found within ${LIMIT} s of CPU, median ${formatSeconds(median)} s`,
+  `${found} of ${times.length} found within ${LIMIT} s of CPU, median ${formatSeconds(median(times))} s`,
 );

@@ -6,6 +6,7 @@
 
 import { openBackend } from '../grader/servers/backend.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../grader/servers/systems.ts';
+import { median } from './parts/median.ts';
 
 const ROUNDS = 5;
 const TARGETS_MS: Record<SystemName, number> = {
@@ -20,7 +21,6 @@ const TARGETS_MS: Record<SystemName, number> = {
 };
 const SENTINELS = 3;
 
-const median = (values: number[]) => values.sort((a, b) => a - b)[values.length >> 1] ?? 0;
 const print = (name: string, ...cells: readonly unknown[]) =>
   console.log(name.padEnd(16) + cells.map((cell) => `${cell}`.padStart(12)).join(''));
 

@@ -11,6 +11,7 @@ import { loadLab } from '../grader/lab/load.ts';
 import type { ShrinkResult } from '../grader/results/report.ts';
 import { openSession } from '../grader/runners/simulation/open.ts';
 import { shrink } from '../grader/runners/simulation/shrink.ts';
+import { median } from './parts/median.ts';
 
 const SLUG = process.env.LAB ?? 'raft';
 const EVERY = Number(process.env.EVERY ?? 1);
@@ -38,8 +39,6 @@ for (const [i, mutant] of (await entry.mutants()).entries()) {
   session.close();
 }
 
-const median = (numbers: number[]) =>
-  numbers.sort((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Number.NaN;
 if (process.env.VERBOSE)
   for (const { name, shrunk, cpuMs } of found) {
     const { stepsBefore, stepsAfter, eventsBefore, eventsAfter, runs } = shrunk;

@@ -13,6 +13,7 @@ import { course } from '../grader/lab/catalog.ts';
 import { solutionFolder } from '../grader/os/paths.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../grader/testing/chromium.ts';
 import { hostFiles } from '../grader/testing/static-host.ts';
+import { median } from './parts/median.ts';
 
 const VISITS = 3;
 const TARGET_KB = 300;
@@ -64,12 +65,8 @@ function formatSize(site: Site, paths: readonly string[]): string {
 }
 
 function formatTimes(times: readonly Awaited<ReturnType<typeof timed>>[]): string {
-  const median = (key: 'realMs' | 'cpuMs') =>
-    times
-      .map((time) => time[key])
-      .sort((a, b) => a - b)
-      [times.length >> 1]?.toFixed(0);
-  return `${median('realMs')} ms, ${median('cpuMs')} ms of CPU`;
+  const medianOf = (key: 'realMs' | 'cpuMs') => median(times.map((time) => time[key])).toFixed(0);
+  return `${medianOf('realMs')} ms, ${medianOf('cpuMs')} ms of CPU`;
 }
 
 async function main(): Promise<void> {

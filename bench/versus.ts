@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { ROOT } from '../grader/os/root.ts';
+import { median } from './parts/median.ts';
 
 const { COMMIT = 'HEAD', PAIRS = '3' } = process.env;
 
@@ -39,7 +40,6 @@ async function checkOut(name: string, commit: string): Promise<string> {
   return root;
 }
 
-const median = (numbers: number[]) => numbers.toSorted((a, b) => a - b)[numbers.length >> 1] ?? 0;
 const printRow = (title: string, cells: readonly string[]) =>
   console.log(title.padEnd(36) + cells.map((cell) => cell.padStart(10)).join(''));
 

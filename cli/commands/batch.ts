@@ -9,6 +9,7 @@ import { NO_LAB, type ResultLine } from '../../grader/course/results.ts';
 import { shardOf } from '../../grader/course/roster.ts';
 import type { Student } from '../../grader/course/student.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import {
   COURSE_OPTIONS,
   graderId,
@@ -149,7 +150,7 @@ function progressPrinter(ui: Ui, students: readonly Student[], late: LatePolicy 
       describeMissingPoints(result),
     ];
     const line = parts.filter(Boolean).join('  ');
-    ui.err(line.length > 80 ? `${line.slice(0, 79)}…` : line);
+    ui.err(truncate(line, 80));
   };
 }
 

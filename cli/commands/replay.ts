@@ -5,6 +5,7 @@ import { detailLines, problemLines } from '../../grader/report/terminal.ts';
 import { explainNotation } from '../../grader/results/legend.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
 import {
   type ChosenRun,
@@ -125,6 +126,3 @@ function compareWithLastReplay(
   if (difference !== undefined) ui.out('', ...difference.map((line) => truncate(line, 78)));
   saveRecording(root, name, trace);
 }
-
-const truncate = (line: string, length: number) =>
-  line.length <= length ? line : `${line.slice(0, length - 1)}…`;

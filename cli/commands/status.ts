@@ -9,6 +9,7 @@ import {
   pointsOfPart,
 } from '../../grader/lab/lab.ts';
 import { isSystemName } from '../../grader/servers/systems.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
@@ -79,8 +80,7 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
     ({ file, line, text }) => `${displayPath(join(folder, file))}:${line}  ${text}`,
   );
   ui.out(todos.length === 0 ? 'No TODOs left.' : `TODOs left: ${todos.length}`);
-  const truncate = (line: string) => (line.length <= 78 ? line : `${line.slice(0, 77)}…`);
-  ui.out(...todos.slice(0, TODOS_SHOWN).map((line) => `  ${truncate(line)}`));
+  ui.out(...todos.slice(0, TODOS_SHOWN).map((line) => `  ${truncate(line, 78)}`));
   if (todos.length > TODOS_SHOWN) ui.out(`  and ${todos.length - TODOS_SHOWN} more`);
   if (state?.explain) {
     const { asked, right, first } = state.explain;

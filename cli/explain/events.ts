@@ -7,6 +7,7 @@ import { RecordedRun } from '../../grader/questions/recorded-run.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
 import { formatBareSeconds } from '../../grader/results/text.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import { filterEvents, fullTextOf, type TraceFilter } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -46,7 +47,7 @@ export async function showEvents(
     const { number, atMs, node = '', kind } = event;
     const text = filter.full ? fullTextOf(event) : event.text;
     const line = `${`#${number}`.padStart(width)} ${formatBareSeconds(atMs).padStart(8)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
-    ui.out(filter.full || line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`);
+    ui.out(filter.full ? line : truncate(line, COLUMNS));
   }
   const page = `${ui.command} view ${lab.slug} ${scenario.id} --seed ${seed} --whole`;
   ui.out(

@@ -1,6 +1,6 @@
 /** Reads one file and judges it. This is `lab check-history` without its time and memory limits. */
 import { basename } from 'node:path';
-import { checkRequestOfFile } from '../../grader/checkers/check-request.ts';
+import { requestOfFile } from '../../grader/checkers/check-request.ts';
 import { type Claim, isTransactionClaim } from '../../grader/checkers/claim.ts';
 import { ModelError } from '../../grader/checkers/define-model.ts';
 import { HistoryError } from '../../grader/checkers/formats/form.ts';
@@ -95,7 +95,7 @@ async function read(file: string, given: Claim, onProgress: OnProgress) {
     ? restrictToProvableLevels(given, operations)
     : { claim: given, limitation: undefined };
   const progress = { onProgress: percentReporter(onProgress) };
-  const question = checkRequestOfFile(operations, { ...claim, showTime, ...progress }, reader);
+  const question = requestOfFile(operations, { ...claim, showTime, ...progress }, reader);
   return { question, limitation, times, annotations };
 }
 

@@ -9,6 +9,7 @@ import { seconds, wrap } from '../../grader/results/text.ts';
 import type { SimulationRun } from '../../grader/runners/simulation/run.ts';
 import { modulesOf } from '../../grader/runners/specification/open.ts';
 import { firstRejectedStep } from '../../grader/runners/specification/trace-validation.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import type { TraceRecord } from '../../grader/trace/trace.ts';
 
 /** The widths of a label and of the text after it. */
@@ -114,6 +115,3 @@ function callSitesOf({ map }: LoadedBundle, method: string, name: string): strin
 
 export const labelled = (label: string, lines: readonly string[]) =>
   lines.map((line, i) => (i === 0 ? `  ${label}` : '').padEnd(LABEL_COLUMNS) + line);
-
-const truncate = (text: string, maxLength: number) =>
-  text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;

@@ -5,6 +5,7 @@
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { formatBareSeconds } from '../../grader/results/text.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import { formatMethod } from '../../grader/trace/format.ts';
 
 const COLUMNS = 80;
@@ -81,8 +82,4 @@ function describeEvent({ kind, text, node, short, facts }: TraceLine): string {
     return sanitize(parts.filter(Boolean).join(' '));
   }
   return node === undefined ? text : `${node} ${text}`;
-}
-
-function truncate(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, Math.max(0, length - 1))}…`;
 }

@@ -3,6 +3,7 @@ import type { Replay, TraceLine } from '../../grader/grading/replay.ts';
 import { detailLines } from '../../grader/report/terminal.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { formatBareSeconds, seconds } from '../../grader/results/text.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import { formatEventInFull, formatMessage } from '../../grader/trace/format.ts';
 import type { Ui } from '../terminal/ui.ts';
 
@@ -115,7 +116,7 @@ export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): st
     const { wire } = facts;
     const isShort = wire !== undefined && short !== undefined;
     const line = head + (isShort ? sanitize(formatMessage({ ...facts, wire }, short)) : event.text);
-    return line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`;
+    return truncate(line, COLUMNS);
   });
   const omittedCount = matching.length - printed.length;
   if (omittedCount > 0) {

@@ -5,16 +5,14 @@ import { plural, seconds, wrap } from '../../grader/results/text.ts';
 import { describeStepIn } from '../../grader/steering/format.ts';
 import { branchOf, type SteeringHistory } from '../../grader/steering/history.ts';
 import type { MessageView, NodeView, SteeringView } from '../../grader/steering/view.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import { verbsOf } from './parse.ts';
 
 const COLUMNS = 80;
 const USAGE_COLUMNS = 28;
 
 /** A step can name a method of the submission, which may have any characters. */
-function truncate(text: string): string {
-  const line = sanitize(text);
-  return line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`;
-}
+const fitLine = (text: string) => truncate(sanitize(text), COLUMNS);
 
 /** Wraps `text` beside a label. */
 const withLabel = (label: string, text: string) =>
@@ -53,7 +51,7 @@ function messageLine(
 ): string {
   const remarks = [...(isCopy ? ['copy'] : []), ...(whyUndeliverable ? [whyUndeliverable] : [])];
   const remark = remarks.length > 0 ? `(${remarks.join('; ')}) ` : '';
-  return truncate(
+  return fitLine(
     `${String(i + 1).padStart(4)}  ${address.from} → ${address.to} ${name} ${remark}${summary}`,
   );
 }
@@ -65,7 +63,7 @@ export function stepLines(view: SteeringView): string[] {
   if (step === undefined) return ['No step is done.'];
   return [
     ...withLabel(`${stepsBegun}. `, describeStepIn(view, step)),
-    ...effects.map((effect) => truncate(`     ${effect}`)),
+    ...effects.map((effect) => fitLine(`     ${effect}`)),
   ];
 }
 
@@ -87,7 +85,7 @@ export function outcomeLines({ outcome, nowMs }: SteeringView, style: Style): st
 export function historyLines(view: SteeringView, history: SteeringHistory): string[] {
   const lines = branchOf(history).map((step, i) => {
     const mark = i < history.position ? '' : ' (taken back)';
-    return truncate(`${String(i + 1).padStart(4)}. ${describeStepIn(view, step)}${mark}`);
+    return fitLine(`${String(i + 1).padStart(4)}. ${describeStepIn(view, step)}${mark}`);
   });
   return lines.length > 0 ? lines : ['No step is done.'];
 }
@@ -96,7 +94,7 @@ export function branchLines(view: SteeringView, { branches, branch }: SteeringHi
   return branches.map((steps, i) => {
     const last = steps.at(-1);
     const end = last ? `, the last: ${describeStepIn(view, last)}` : '';
-    return truncate(`${i === branch ? '>' : ' '} ${i + 1}  ${plural(steps.length, 'step')}${end}`);
+    return fitLine(`${i === branch ? '>' : ' '} ${i + 1}  ${plural(steps.length, 'step')}${end}`);
   });
 }
 

@@ -2,6 +2,7 @@
 import type { Track } from '../../grader/lab/syllabus.ts';
 import { hoursOf, type LoadedStep, loadStep, tracks } from '../../grader/lab/tracks.ts';
 import { formatHours } from '../../grader/results/text.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { unfinishedParts } from './next-step.ts';
 import type { State } from './state.ts';
@@ -27,7 +28,7 @@ export async function trackLines(track: Track, state: State, { style }: Ui): Pro
   const rows = steps.map((step) => {
     const { lab, parts } = step;
     const ids = parts.length < lab.parts.length ? ` ${parts.map(({ id }) => id).join(',')}` : '';
-    const title = lab.title.length > 40 ? `${lab.title.slice(0, 39)}…` : lab.title;
+    const title = truncate(lab.title, 40);
     const hours = formatHours(hoursOf([step])).padStart(13);
     const name = style.colours.bold((lab.slug + ids).padEnd(24));
     return `${isDone(state, step) ? '✓' : ' '} ${name}${title.padEnd(40)}${hours}`;

@@ -6,6 +6,7 @@ import { grade } from '../grading/grade.ts';
 import { isSimulated, type Lab, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { solutionFolder } from '../os/paths.ts';
+import { truncate } from '../text/truncate.ts';
 import { runTasks, type ScenarioOutcome } from './bulk-runs.ts';
 
 /** A mutant, with its result in each scenario that was tried. */
@@ -95,13 +96,12 @@ export function matrixLines(scenarios: readonly string[], rows: readonly MatrixR
     Math.max(...rows.map((row) => row.name.length)),
     Math.max(20, availableColumns),
   );
-  const truncate = (text: string) => (text.length > name ? `${text.slice(0, name - 1)}…` : text);
   const headerLines = Array.from({ length: width }, (_, i) => {
     return `${' '.repeat(name + 2)}${scenarios.map((id) => id[i] ?? ' ').join('')}`.trimEnd();
   });
   const lines = rows.map((row) => {
     const isKilledByItsScenario = (row.firstKillingSeed.get(row.killedBy) ?? 0) > 0;
-    return `${truncate(row.name).padEnd(name)}  ${marks(row)}  ${row.killedBy}${isKilledByItsScenario ? '' : ' !'}`;
+    return `${truncate(row.name, name).padEnd(name)}  ${marks(row)}  ${row.killedBy}${isKilledByItsScenario ? '' : ' !'}`;
   });
   const total = `${'bugs found'.padEnd(name)}  `;
   const fullRows = rows.filter((row) => scenarios.every((id) => row.firstKillingSeed.has(id)));

@@ -68,7 +68,7 @@ type TypedCheckRequest =
  * Builds the request for a history from a program. @throws {MalformedHistory | ModelError |
  * TypeError}
  */
-export function checkRequestOf(history: RecordedHistory, claim: Claim): CheckRequest {
+export function requestOf(history: RecordedHistory, claim: Claim): CheckRequest {
   return { ...programRequest(history, claim), recorded: history.length };
 }
 
@@ -99,7 +99,7 @@ function programRequest(recorded: RecordedHistory, given: Claim): TypedCheckRequ
  * Builds the request for a history from a file. @throws {HistoryError | MalformedHistory |
  * ModelError | TypeError}
  */
-export function checkRequestOfFile(
+export function requestOfFile(
   raw: readonly RawOperation[],
   claim: Claim,
   source: Source,

@@ -4,7 +4,7 @@
  * rule keeps other layers from calling a checker directly.
  */
 import { plural } from '../results/text.ts';
-import { type CheckRequest, checkRequestOf } from './check-request.ts';
+import { type CheckRequest, requestOf } from './check-request.ts';
 import type { Claim, InvariantClaim, NamedClaim, ObjectClaim, TransactionClaim } from './claim.ts';
 import type { History } from './history.ts';
 import { judgeInvariant, judgeObjects, type ModelClaim, undecided } from './judge-objects.ts';
@@ -40,7 +40,7 @@ export function judgeHistory<State, Input, Output>(
   claim: ObjectClaim<State, Input, Output>,
 ): Judgement<ObjectEvidence<Input, Output>>;
 export function judgeHistory(history: RecordedHistory, claim: Claim): Judgement<Evidence> {
-  return judgeRequest(checkRequestOf(history, claim));
+  return judgeRequest(requestOf(history, claim));
 }
 
 /** @throws MalformedHistory naming a transaction that it does not understand */

@@ -12,7 +12,7 @@ import {
   whyUnreadable,
 } from '../testing/histories/recorded.ts';
 import { verifiedVerdict } from '../testing/histories/verify.ts';
-import { checkRequestOfFile } from './check-request.ts';
+import { requestOfFile } from './check-request.ts';
 import type { Claim } from './claim.ts';
 import { explainViolation } from './explain/explain.ts';
 import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
@@ -154,9 +154,7 @@ function invariantTests(): void {
     const why = whyUnreadable(`elle-cli/${name}`);
     if (why) skip(why);
     const raw = readHistory(readRecording(`elle-cli/${name}`));
-    expect(judgeRequest(checkRequestOfFile(raw, claim, { isEtcdLog: false })).verdict).toBe(
-      verdict,
-    );
+    expect(judgeRequest(requestOfFile(raw, claim, { isEtcdLog: false })).verdict).toBe(verdict);
   });
 }
 

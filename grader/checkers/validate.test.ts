@@ -1,6 +1,6 @@
 /** `judgeHistory` gives the right verdict on what it understands, and refuses everything else. */
 import { describe, expect, test } from 'vitest';
-import { checkRequestOf } from './check-request.ts';
+import { requestOf } from './check-request.ts';
 import type { Claim } from './claim.ts';
 import { defineModel } from './define-model.ts';
 import { judgeHistory, judgeRequest } from './judge.ts';
@@ -10,7 +10,7 @@ import { checkListAppend } from './transactions/check.ts';
 /** The verdict or the refusal, as for a program that no compiler has checked. */
 function outcomeOf(history: unknown, claim: unknown): string {
   try {
-    return judgeRequest(checkRequestOf(history as never, claim as Claim)).verdict;
+    return judgeRequest(requestOf(history as never, claim as Claim)).verdict;
   } catch (error) {
     return `${error}`;
   }

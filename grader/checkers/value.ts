@@ -2,6 +2,7 @@
  * Values in recorded histories may be any JSON or EDN, with integers of any size. The checkers
  * compare with `===`, so everything but numbers, strings and booleans is interned.
  */
+import { truncate } from '../text/truncate.ts';
 
 /** An interned list, map or big integer, or nil where nil is an ordinary value. */
 export class CompositeValue {
@@ -85,8 +86,5 @@ export function formatJson(value: unknown, ancestors: readonly object[] = []): s
   return `{${entries.join(',')}}`;
 }
 
-export const truncate = (text: string, length = 60) =>
-  text.length > length ? `${text.slice(0, length - 1)}…` : text;
-
 /** Formats a value of any size for an error message. */
-export const quote = (value: unknown) => truncate(formatJson(value));
+export const quote = (value: unknown) => truncate(formatJson(value), 60);

@@ -9,13 +9,13 @@ import {
   runStore,
   type Store,
 } from '../testing/histories/stores.ts';
-import { checkRequestOfFile } from './check-request.ts';
+import { requestOfFile } from './check-request.ts';
 import type { Claim } from './claim.ts';
 import { readHistory } from './formats/read.ts';
 import { judgeRequest } from './judge.ts';
 
 const judge = (text: string, claim: Claim) =>
-  judgeRequest(checkRequestOfFile(readHistory(text), claim, { isEtcdLog: false }));
+  judgeRequest(requestOfFile(readHistory(text), claim, { isEtcdLog: false }));
 const run = (store: Store, load: Load) => [...runStore(store, load)].join('');
 
 /** Operations of one more client, as `f value → result`. */

@@ -1,5 +1,6 @@
 /** Questions about happened-before, and about the effect of a message on its receiver. */
 import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import { truncate } from '../text/truncate.ts';
 import { lastPerNodeAndKind } from './about-code.ts';
 import { citeEvent, formatBody } from './format.ts';
 import { question } from './question.ts';
@@ -106,5 +107,5 @@ function describeChanges(run: RunRecord, event: RunEvent, fields: readonly strin
 
 const formatValue = (value: unknown) => {
   const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '-');
-  return text.length > 30 ? `${text.slice(0, 29)}…` : text;
+  return truncate(text, 30);
 };

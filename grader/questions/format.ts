@@ -2,6 +2,7 @@
 
 import type { RunEvent } from '../lab/question.ts';
 import { seconds } from '../results/text.ts';
+import { truncate } from '../text/truncate.ts';
 
 const BODY_CHARS_MAX = 110;
 
@@ -22,21 +23,21 @@ export function describeEvent({ kind, node = '', text, facts }: RunEvent): strin
     return `the ${what} from ${from} arrives at ${to}`;
   }
   if (kind === 'timer') return `a timer of ${node} fires`;
-  if (kind === 'emit') return `${node} ${facts.emitted?.inWords ? '' : 'emits '}${truncate(text)}`;
-  if (kind === 'call') return `the workload calls ${truncate(text)} on ${node}`;
-  if (kind === 'return') return `${truncate(text)} on ${node}`;
+  if (kind === 'emit')
+    return `${node} ${facts.emitted?.inWords ? '' : 'emits '}${truncateBody(text)}`;
+  if (kind === 'call') return `the workload calls ${truncateBody(text)} on ${node}`;
+  if (kind === 'return') return `${truncateBody(text)} on ${node}`;
   if (kind === 'timeout') return `${text} on ${node}`;
   if (kind === 'disk') return `${node} is done with ${text} on its disk`;
-  return truncate(`${node} ${text}`.trim());
+  return truncateBody(`${node} ${text}`.trim());
 }
 
 /** The body of an event's message as JSON, truncated to fit into a question. */
 export function formatBody({ facts: { wire } }: RunEvent): string {
-  return truncate(JSON.stringify(wire?.body) ?? '');
+  return truncateBody(JSON.stringify(wire?.body) ?? '');
 }
 
-export const truncate = (text: string, length = BODY_CHARS_MAX) =>
-  text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+const truncateBody = (text: string) => truncate(text, BODY_CHARS_MAX);
 
 /** Joins items as in a sentence: `n1`, `n1 and n3`, `n1, n2 and n3`. An empty list is `nobody`. */
 export function formatList(items: readonly string[], conjunction = 'and'): string {

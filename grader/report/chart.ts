@@ -8,6 +8,7 @@
  *   a 120.0 s  the network of 150 servers is down for 5 s
  */
 import type { Chart } from '../results/report.ts';
+import { truncate } from '../text/truncate.ts';
 
 type Row = Chart['rows'][number];
 
@@ -75,7 +76,7 @@ export function chartLines({ everyMs, rows, marks }: Chart, width = WIDTH): stri
     ...visibleMarks.map(
       ({ atMs, text }, i) => `${MARKS[i]}  ${(atMs / 1000).toFixed(1)} s  ${text}`,
     ),
-  ].map((line) => (line.length > width ? `${line.slice(0, width - 1)}…` : line));
+  ].map((line) => truncate(line, width));
 }
 
 /** Formats the time axis. Marks that would touch a time label get a line of their own. */

@@ -1,6 +1,6 @@
 /** Judges a recorder or a plain history, and keeps what its page needs. */
 
-import { checkRequestOf } from '../checkers/check-request.ts';
+import { requestOf } from '../checkers/check-request.ts';
 import type { Claim } from '../checkers/claim.ts';
 import { judgeRequest } from '../checkers/judge.ts';
 import type { RecordedHistory } from '../checkers/validate.ts';
@@ -16,8 +16,8 @@ const showMs = (ms: number) => `${ms.toFixed(3)} ms`;
 export function judgeRecorded(recorded: Recorded, claim: Claim): JudgedHistory {
   const question =
     recorded instanceof Recorder
-      ? checkRequestOf(recorded.history, { showTime: showMs, ...claim })
-      : checkRequestOf(recorded, claim);
+      ? requestOf(recorded.history, { showTime: showMs, ...claim })
+      : requestOf(recorded, claim);
   const annotations = recorded instanceof Recorder ? recorded.annotations : [];
   return { question, judgement: judgeRequest(question), annotations };
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkRequestOfFile } from '../checkers/check-request.ts';
+import { requestOfFile } from '../checkers/check-request.ts';
 import { readHistory } from '../checkers/formats/read.ts';
 import { judgeRequest } from '../checkers/judge.ts';
 import '../vitest.ts';
@@ -64,7 +64,7 @@ test('the file of a recorder gets the same verdict', async () => {
   await recorder.call(2, { kind: 'put', key: 'k', value: 'b' }, failWith('reset'));
   const verdictOfFile = () => {
     const raw = readHistory(recorder.toJsonLines());
-    return judgeRequest(checkRequestOfFile(raw, { model: 'kv' }, { isEtcdLog: false })).verdict;
+    return judgeRequest(requestOfFile(raw, { model: 'kv' }, { isEtcdLog: false })).verdict;
   };
   await recorder.call(1, { kind: 'get', key: 'k' }, () => 2n ** 70n);
   expect(verdictOfFile()).toBe('ok');

@@ -3,7 +3,7 @@
  * lower ones: `tests/repo/layers.test.ts` checks that, and ARCHITECTURE.md shows the lists.
  */
 export const GRADER_LAYERS = {
-  text: 'the encoding of a file; the edit distance of two names; pure',
+  text: 'the encoding of a file; the edit distance of two names; truncation; pure',
   results: 'the results of a run and of a grading, as plain data; text that is safe to print',
   tla: 'the TLA+ model checker; pure',
   sim: 'virtual time, network, disks, clocks, seeded choices; pure',

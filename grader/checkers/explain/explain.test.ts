@@ -82,6 +82,22 @@ test('the core of a stale read that is found without a search is a proof', () =>
   expect(proofs).toBeGreaterThan(20);
 });
 
+test('a stale read is found as well before time zero', () => {
+  for (const sampler of samplers.filter(({ model }) => model.name === 'register'))
+    for (let seed = 1; seed <= 1000; seed++) {
+      const history = sample(sampler, seed, { size: 8, clients: 3 });
+      const shifted = history.map((op) => ({
+        ...op,
+        callAt: op.callAt - 1000,
+        returnAt: op.returnAt - 1000,
+      }));
+      const [size, shiftedSize] = [history, shifted].map(
+        (each) => staleReadCore(sampler.model, each)?.operations.length,
+      );
+      expect([seed, shiftedSize]).toEqual([seed, size]);
+    }
+});
+
 test('a lost, duplicated or misplaced append proves a violation', () => {
   let proofs = 0;
   for (const sampler of samplers.filter(({ model }) => model.name.startsWith('kv')))

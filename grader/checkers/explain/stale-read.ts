@@ -25,7 +25,10 @@ export function staleReadCore<State, Input, Output>(
     const before = writers.get(value) ?? [];
     if (before.length === 0) writers.set(value, before);
     // `latestReturnAt` is when this write and all earlier ones of the value had returned.
-    before.push({ callAt, latestReturnAt: Math.max(before.at(-1)?.latestReturnAt ?? 0, returnAt) });
+    before.push({
+      callAt,
+      latestReturnAt: Math.max(before.at(-1)?.latestReturnAt ?? returnAt, returnAt),
+    });
   }
   const writes = all.filter(({ input, outcome }) => outcome === 'ok' && isBlind(input));
   /** For each suffix of `writes`, the write that returns first. */

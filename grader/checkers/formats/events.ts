@@ -3,8 +3,10 @@
  * `fail` or `info` of the same process. This module pairs the events into operations, independently
  * of any model. The time of an event is its index among those of clients.
  */
+
+import { truncate } from '../../text/truncate.ts';
 import { countWhile } from '../lists.ts';
-import { canonicalJson, quote, truncate } from '../value.ts';
+import { canonicalJson, quote } from '../value.ts';
 import { EventOrder, type EventPosition, requireProcessOrder } from './event-order.ts';
 import { HistoryError } from './form.ts';
 import type { Annotation, RawOperation, Recording } from './recording.ts';

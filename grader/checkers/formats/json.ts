@@ -1,5 +1,6 @@
 /** A JSON parser that reports the line of each item and keeps integers of any size exact. */
-import { truncate } from '../value.ts';
+
+import { truncate } from '../../text/truncate.ts';
 import {
   BACKSLASH,
   CLOSE_MAP,
@@ -88,7 +89,8 @@ export class JsonParser implements Parser {
   #emit(text: string, start: number, end: number, lastLine: number): number {
     const source = text.slice(start, end);
     const value = parseJson(source);
-    if (value === undefined) throw new HistoryError(this.line, `${truncate(source)} is not JSON`);
+    if (value === undefined)
+      throw new HistoryError(this.line, `${truncate(source, 60)} is not JSON`);
     this.#onForm(value, this.line);
     this.line = lastLine;
     return end;

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from '../../testing/histories/parse.ts';
 import { checkListAppend, checkRwRegister } from './check.ts';
+import { describeTransactionResult } from './describe.ts';
 
 function lists(text: string) {
   const { anomalies, ruledOut } = checkListAppend(parse(text, true));
@@ -162,6 +163,12 @@ describe('registers', () => {
   ])('%s', (_, names, weakest, text) => {
     expect(registers(text)).toEqual([names, weakest]);
   });
+});
+
+test('a lost update of an unwritten register names the initial value', () => {
+  const history = parse('a r x 0, w x 1\n| b r x 0, w x 2', false);
+  const result = checkRwRegister(history, { initial: 0 });
+  expect(String(describeTransactionResult(result))).toContain('both read "x" as 0');
 });
 
 test('without a search, blind writes are undecided unless there is only one order', () => {

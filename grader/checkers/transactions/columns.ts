@@ -3,9 +3,11 @@
  * keys as small integers. A million transactions can then be scanned in tenths of a second. The
  * shape of the history is validated here, once, with line numbers.
  */
+
+import { truncate } from '../../text/truncate.ts';
 import { type History, locationOf, MalformedHistory, type Operation } from '../history.ts';
 import { validated } from '../validate.ts';
-import { CompositeValue, canonicalJson, formatJson, isPrimitive, truncate } from '../value.ts';
+import { CompositeValue, canonicalJson, formatJson, isPrimitive } from '../value.ts';
 
 /** A key or a written value. Equal ones are `===`. */
 export type Scalar = string | number | boolean | CompositeValue;

@@ -3,8 +3,8 @@
  * the worst anomaly as a proof that a reader can check by hand, and the levels that still hold.
  */
 import { plural, wrap } from '../../results/text.ts';
+import { truncate } from '../../text/truncate.ts';
 import { locationOf } from '../history.ts';
-import { truncate } from '../value.ts';
 import type { Anomaly, NameOf } from './anomaly-log.ts';
 import type { TransactionResult } from './check.ts';
 import {

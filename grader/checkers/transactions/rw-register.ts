@@ -215,7 +215,7 @@ class RegisterAnalysis implements Dependencies {
       from === INITIAL ? this.#initialOverwriters[k]! : (this.#overwriters.get(from) ?? []);
     const other = next.find((u) => u !== t && replaced[this.#lastWrite(u, write)] === from);
     if (other === undefined) return;
-    const as = from === INITIAL ? null : value[from];
+    const as = from === INITIAL ? this.#columns.initial : value[from];
     anomalyLog.add({
       name: 'lost-update',
       transactions: [t, other],

@@ -172,9 +172,9 @@ class Arbitration {
         `so ${this.#name(from)} must be older: ${this.#describeVisibility(from, read, visible)}.`
       );
     }
-    const { kind, from: heads, to: tails, length } = this.#edges;
+    const { kind, from: tails, to: heads, length } = this.#edges;
     let kinds = 0;
-    for (let e = 0; e < length; e++) if (heads[e] === from && tails[e] === to) kinds |= kind[e]!;
+    for (let e = 0; e < length; e++) if (tails[e] === from && heads[e] === to) kinds |= kind[e]!;
     if ((kinds & WR) !== 0)
       return `${lead}${this.#name(to)} read what ${this.#name(from)} wrote, so it is newer.`;
     if (this.#follows.has(`${via} ${to}`))

@@ -12,7 +12,8 @@ import {
   meaningOf,
   microOperationsOf,
 } from '../../checkers/transactions/describe.ts';
-import { formatJson, truncate } from '../../checkers/value.ts';
+import { formatJson } from '../../checkers/value.ts';
+import { truncate } from '../../text/truncate.ts';
 import type { HistoryPageData, OrderStep, PageOrder } from './data.ts';
 import { type Marks, timelineOf } from './timeline.ts';
 

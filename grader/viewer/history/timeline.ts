@@ -1,7 +1,7 @@
 /** Chooses the operations that a page draws, and places them in columns. */
 import type { Annotation } from '../../checkers/formats/recording.ts';
 import { byCall, type History, type Operation } from '../../checkers/history.ts';
-import { truncate } from '../../checkers/value.ts';
+import { truncate } from '../../text/truncate.ts';
 import type { PageOperation, Timeline } from './data.ts';
 
 const TEXT_CHARS_MAX = 2000;

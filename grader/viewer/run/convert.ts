@@ -2,6 +2,7 @@
 import type { Replay, TraceLine } from '../../grading/replay.ts';
 import type { DescribedOperation, Finding } from '../../results/report.ts';
 import { collapseRepeats, sanitize } from '../../results/sanitize.ts';
+import { truncate } from '../../text/truncate.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { formatAnswer, formatBrief } from '../../trace/format.ts';
 import type { StatePicture } from '../../trace/state-picture.ts';
@@ -113,7 +114,7 @@ function numberOf(names: Map<string, number>, name: string): number {
 
 function shorten(text: string): string {
   const collapsed = collapseRepeats(text);
-  return collapsed.length > TEXT_MAX ? `${collapsed.slice(0, TEXT_MAX - 1)}…` : collapsed;
+  return truncate(collapsed, TEXT_MAX);
 }
 
 const roundToMicroseconds = (ms: number) => Math.round(ms * 1000) / 1000;

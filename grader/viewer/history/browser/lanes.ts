@@ -1,4 +1,6 @@
 /** Draws a timeline: a lane for each client, a box for each operation, and the order as a line. */
+
+import { truncate } from '../../../text/truncate.ts';
 import { appendSvg, createElement } from '../../shared/browser/dom.ts';
 import type { PageOrder, Timeline } from '../data.ts';
 import {
@@ -9,7 +11,6 @@ import {
   linearizationPoints,
   PADDING_PX,
   ROW_PX,
-  shorten,
 } from './layout.ts';
 
 const topOf = (row: number) => row * ROW_PX + (ROW_PX - BOX_PX) / 2;
@@ -74,7 +75,7 @@ function drawAnnotations(svg: Element, { annotations }: Timeline, layout: Layout
     const mark = appendSvg(svg, 'g', { class: 'annotation' });
     appendSvg(mark, 'title', {}, text);
     appendSvg(mark, 'line', { x1: x, x2: x, y1: PADDING_PX, y2: height });
-    const label = shorten(text, Math.max(1, Math.floor(room / CHAR_PX)));
+    const label = truncate(text, Math.max(1, Math.floor(room / CHAR_PX)));
     appendSvg(mark, 'text', { x: x + 4, y: ROW_PX / 2 }, label);
   }
 }

@@ -2,6 +2,8 @@
  * Places the operations of a timeline. Time runs to the right and is not to scale: only the order
  * of events matters, and each operation is as wide as its label needs.
  */
+
+import { truncate } from '../../../text/truncate.ts';
 import type { PageOperation, Timeline } from '../data.ts';
 
 export const ROW_PX = 34;
@@ -36,11 +38,8 @@ export interface Layout {
   readonly width: number;
 }
 
-export const shorten = (text: string, length: number) =>
-  text.length <= length ? text : `${text.slice(0, length - 1)}…`;
-
 const labelOf = ({ name, text }: PageOperation) =>
-  shorten(name === undefined ? text : `${name} ${text}`, LABEL_CHARS_MAX);
+  truncate(name === undefined ? text : `${name} ${text}`, LABEL_CHARS_MAX);
 
 const widthOf = (operation: PageOperation) => labelOf(operation).length * CHAR_PX + 2 * PADDING_PX;
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkRequestOfFile } from '../../../checkers/check-request.ts';
+import { requestOfFile } from '../../../checkers/check-request.ts';
 import type { Claim } from '../../../checkers/claim.ts';
 import { HistoryReader } from '../../../checkers/formats/read.ts';
 import { judgeRequest } from '../../../checkers/judge.ts';
@@ -56,7 +56,7 @@ describe.skipIf(CHROMIUM === undefined)(
       const reader = new HistoryReader();
       reader.push(text);
       const { operations, annotations, showTime } = reader.end();
-      const question = checkRequestOfFile(operations, { ...claim, showTime }, reader);
+      const question = requestOfFile(operations, { ...claim, showTime }, reader);
       const judgement = judgeRequest(question);
       const file = join(folder, 'page.html');
       writeFileSync(

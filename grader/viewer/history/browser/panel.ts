@@ -1,7 +1,8 @@
 /** The side panel: the proof, the chosen operation, and a legend. */
+
+import { truncate } from '../../../text/truncate.ts';
 import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import type { Cycle, HistoryPageData, PageOrder, Timeline } from '../data.ts';
-import { shorten } from './layout.ts';
 
 type OnSelect = (operation: number) => void;
 
@@ -46,7 +47,7 @@ function edgesOf({ nodes }: Cycle, { operations }: Timeline, onSelect: OnSelect)
 function markedOf({ operations }: Timeline, onSelect: OnSelect): HTMLElement[] {
   const items = operations.flatMap(({ role, name, client, text }, i) => {
     if (role === undefined) return [];
-    const label = `${name ?? client}: ${shorten(text, 60)}`;
+    const label = `${name ?? client}: ${truncate(text, 60)}`;
     return createElement(
       'li',
       '',

@@ -4,6 +4,7 @@
  * 100. Rows are evenly spaced, and each is labelled with its time.
  */
 import { formatBareSeconds } from '../../../results/text.ts';
+import { truncate } from '../../../text/truncate.ts';
 import { type Attributes, appendSvg, createElement } from '../../shared/browser/dom.ts';
 import type { PageEvent } from '../data.ts';
 import type { Layout } from './filters.ts';
@@ -245,8 +246,7 @@ export class Diagram {
     let charsLeft = Math.max(16, Math.floor((width - textX) / (isBold ? 7 : 6.5)));
     for (const [part, partText] of Object.entries(rowTextOf(this.#run, i))) {
       if (charsLeft <= 1 || partText === '') continue;
-      const truncated =
-        partText.length > charsLeft ? `${partText.slice(0, charsLeft - 1)}…` : partText;
+      const truncated = truncate(partText, charsLeft);
       charsLeft -= truncated.length;
       appendSvg(text, 'tspan', { class: part }, truncated);
     }

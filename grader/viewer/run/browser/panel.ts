@@ -2,6 +2,7 @@
  * The panel below the finding: the selected event in full, its related events and the node's state.
  */
 import { seconds } from '../../../results/text.ts';
+import { truncate } from '../../../text/truncate.ts';
 import { appendSvg, createElement, linkButton } from '../../shared/browser/dom.ts';
 import { numberOfEvent } from '../event-numbers.ts';
 import { LATE_MS } from './model.ts';
@@ -140,7 +141,7 @@ function clusterStateView(run: RunModel, selected: number): HTMLElement[] {
 
 function briefCell(value: unknown): HTMLElement {
   const text = typeof value === 'string' ? value : value === undefined ? '' : formatValue(value);
-  const cell = createElement('td', '', text.length > 14 ? `${text.slice(0, 13)}…` : text);
+  const cell = createElement('td', '', truncate(text, 14));
   cell.title = text;
   return cell;
 }

@@ -1,4 +1,6 @@
 /** Draws a ring beside the table of its nodes. The circle grows with their number. */
+
+import { truncate } from '../../../../text/truncate.ts';
 import type { Ring } from '../../../../trace/state-picture.ts';
 import { appendSvg, createElement } from '../../../shared/browser/dom.ts';
 import { gridView } from './grid.ts';
@@ -38,17 +40,14 @@ export function ringView({ origin, ownerCount, rows }: Ring): HTMLElement {
     class: 'ring-origin',
     d: `M0 ${-radius - 7}l7 7l-7 7l-7 -7zM0 ${-radius}V-12`,
   });
-  appendSvg(svg, 'text', { y: 4 }, cut(origin, ORIGIN_CHARS_MAX));
+  appendSvg(svg, 'text', { y: 4 }, truncate(origin, ORIGIN_CHARS_MAX));
   for (const [i, { label, isDown }] of rows.entries()) {
     const { x, y } = pointAt(i + 1);
     const classes = ['ring-node', i < ownerCount ? 'is-owner' : '', isDown ? 'is-down' : ''];
     const node = appendSvg(svg, 'g', { class: classes.join(' ') });
     appendSvg(node, 'circle', { cx: x, cy: y, r: NODE_RADIUS_PX });
-    appendSvg(node, 'text', { x, y: y + 4 }, cut(label, NODE_CHARS_MAX));
+    appendSvg(node, 'text', { x, y: y + 4 }, truncate(label, NODE_CHARS_MAX));
   }
   view.append(gridView({ columns: [], rows }));
   return view;
 }
-
-const cut = (text: string, length: number) =>
-  text.length > length ? `${text.slice(0, length - 1)}…` : text;
