@@ -1,5 +1,5 @@
 /**
- * Kills node processes that hang or exceed their memory limit. The simulating thread waits for them
+ * Kills node processes that hang or exceed their memory limit. The simulation thread waits for them
  * in a blocking read and cannot check the time, so a separate thread does.
  */
 import { Worker } from 'node:worker_threads';
@@ -37,27 +37,32 @@ const cpuMs = (pid) => {
     return (Number(user) + Number(system)) * 10;
   } catch { return Date.now(); }
 };
-let last = 0, since = 0, sinceReal = 0;
+// The CPU time of each process when it was first seen in the current outermost call.
+const since = new Map();
+let last = 0, sinceReal = 0;
 for (;;) {
   Atomics.wait(shared, ${REASON_INDEX} + 1, 0, 50);
-  const call = Atomics.load(shared, ${CALL_COUNTER_INDEX});
   const pid = Atomics.load(shared, ${PID_INDEX});
-  // Even: no call is in progress.
-  if (call % 2 === 0 || pid === 0) { last = call; continue; }
-  if (call !== last) { last = call; since = cpuMs(pid); sinceReal = Date.now(); }
+  const call = Atomics.load(shared, ${CALL_COUNTER_INDEX});
+  // No call is in progress.
+  if (pid === 0) continue;
+  if (call !== last) { last = call; since.clear(); sinceReal = Date.now(); }
+  if (!since.has(pid)) since.set(pid, cpuMs(pid));
   // A process that waits for ever uses no CPU time at all.
-  const hangs = cpuMs(pid) - since > callMs || Date.now() - sinceReal > realTimeMs;
+  const hangs = cpuMs(pid) - since.get(pid) > callMs || Date.now() - sinceReal > realTimeMs;
   const reason = hangs ? ${REASON_HANG} : resident(pid) > rssBytes ? ${REASON_MEMORY} : 0;
   if (reason === 0) continue;
   Atomics.store(shared, ${REASON_INDEX}, reason);
   try { process.kill(-pid, 'SIGKILL'); } catch { try { process.kill(pid, 'SIGKILL'); } catch {} }
-  last = call; since = cpuMs(pid); sinceReal = Date.now();
+  since.clear(); sinceReal = Date.now();
 }`;
 
 export class Watchdog {
   readonly #shared = new Int32Array(new SharedArrayBuffer(16));
   readonly #thread: Worker;
   readonly #limits: WatchdogLimits;
+  /** Calls nest when a listener of one node's output inspects another node. */
+  readonly #pids: number[] = [];
 
   constructor(limits: WatchdogLimits) {
     this.#limits = limits;
@@ -68,13 +73,17 @@ export class Watchdog {
 
   /** Starts supervising a call into the process `pid`. */
   begin(pid: number): void {
+    if (this.#pids.length === 0) {
+      Atomics.store(this.#shared, REASON_INDEX, 0);
+      Atomics.add(this.#shared, CALL_COUNTER_INDEX, 1);
+    }
+    this.#pids.push(pid);
     Atomics.store(this.#shared, PID_INDEX, pid);
-    Atomics.store(this.#shared, REASON_INDEX, 0);
-    Atomics.add(this.#shared, CALL_COUNTER_INDEX, 1);
   }
 
   end(): void {
-    Atomics.add(this.#shared, CALL_COUNTER_INDEX, 1);
+    this.#pids.pop();
+    Atomics.store(this.#shared, PID_INDEX, this.#pids.at(-1) ?? 0);
   }
 
   /** The reason why the watchdog killed the process during the current call, if it did. */
