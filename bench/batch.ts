@@ -1,9 +1,9 @@
 /**
- * ▲ The overhead of a batch: 100 correct and buggy submissions of kv-server, two at a time, against
- * the CPU time of `lab grade` for each, one after the other. The difference comes from rosters,
- * copying submissions, result files, the final tables, and contention between two gradings on two
- * cores. Target: 30 %.
- * Run: npm run bench -- batch (half an hour; STUDENTS=6 for fewer)
+ * Measures the overhead of `lab batch`: 100 correct and buggy submissions of kv-server, two at a
+ * time, against the CPU time of `lab grade` for each, one after the other. The difference comes
+ * from rosters, copying submissions, result files, the final tables, and contention between two
+ * gradings on two cores. Target: 30 %. Run: npm run bench -- batch (half an hour; STUDENTS=6 for
+ * fewer)
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

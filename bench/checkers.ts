@@ -1,5 +1,5 @@
 /**
- * ▲ Compares the linearizability checker with Porcupine (Go), by median CPU time. Targets: all etcd
+ * Compares the linearizability checker with Porcupine (Go), by median CPU time. Targets: all etcd
  * logs ≤ 0.25 ×, c50-ok ≤ 0.5 ×, every key of c50-bad decided in < 200 ms, and a grading history of
  * 20,000 operations in ≤ 0.2 s. Porcupine was timed on another machine, so its times are scaled by
  * a fixed workload that ran on both. The comparison needs FAULTLAB_HISTORIES (see

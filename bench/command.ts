@@ -1,7 +1,7 @@
 /**
- * ▲ `lab --help` cold ≤ 1.5 × the user CPU of a bare `node -e 0`; grading the reference: first
- * result ≤ 1.5 s, ≤ 600 MB in all; `lab test` with a quarter of the seeds ≤ 15 s. Run: npm run
- * bench -- command
+ * Measures the latency and memory of the CLI. Targets: `lab --help` cold ≤ 1.5 × the user CPU of a
+ * bare `node -e 0`; grading the reference: first result ≤ 1.5 s, ≤ 600 MB in all; `lab test` with a
+ * quarter of the seeds ≤ 15 s. Run: npm run bench -- command
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * Estimates the CPU time of `lab grade` on the reference of each simulated lab, or of those in
- * `LABS`: one seed of each scenario, times its seeds. Cold code makes the estimate too high.
+ * `LABS`: one seed of each scenario, times its seeds. JIT warm-up makes the estimate too high.
  */
 import { course } from '../grader/lab/catalog.ts';
 import { isSimulated, scenariosOf, seedCounts } from '../grader/lab/lab.ts';

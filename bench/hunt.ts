@@ -1,5 +1,5 @@
 /**
- * How soon `lab hunt` finds the planted bugs of a lab, in seconds of one CPU. Target: a median of
+ * Measures the CPU seconds that `lab hunt` needs to find each mutant of a lab. Target: a median of
  * at most 60 s over those that the scenarios miss. `MUTANTS=rare` for those that at most one
  * scenario finds, `MUTANTS=a,b` for some by name, `LAB=kv-raft` for another lab, `LIMIT=20` to give
  * up sooner, `HUNTS=H1` for some hunts, `SEED=1000` to begin elsewhere.
@@ -39,8 +39,9 @@ for (const { name, edit } of selected) {
 /** Reads the kill matrix, which uses the seeds of `lab test` and truncates long names. */
 function countKillingScenarios(mutant: string): number {
   const table = readFileSync(`solutions/${LAB}/kill-matrix.txt`, 'utf8');
-  for (const [, name = '', cut, marks = ''] of table.matchAll(/^([\w-]+)(…?) +([●○·?]+)/gm))
-    if (cut ? mutant.startsWith(name) : mutant === name) return marks.replace(/[·?]/g, '').length;
+  for (const [, name = '', ellipsis, marks = ''] of table.matchAll(/^([\w-]+)(…?) +([●○·?]+)/gm))
+    if (ellipsis ? mutant.startsWith(name) : mutant === name)
+      return marks.replace(/[·?]/g, '').length;
   throw new Error(`the kill matrix lacks ${mutant}: npm run mutants -- --lab ${LAB} --update`);
 }
 

@@ -1,8 +1,8 @@
 /**
- * ▲ `lab check-history` on a million operations, from the file to the verdict. Targets: 100 keys in
- * ≤ 10 s of CPU and ≤ 600 MB, and in ≤ 0.5 × the CPU of Porcupine, which runs where Go is installed;
- * list-append in ≤ 20 s and ≤ 1 GB. `OPERATIONS` sets another length, and `ONLY` one model. Memory
- * is the peak resident size, as Linux reports it.
+ * Times `lab check-history` on a million operations, from the file to the verdict. Targets: 100
+ * keys in ≤ 10 s of CPU and ≤ 600 MB, and in ≤ 0.5 × the CPU of Porcupine, which runs where Go is
+ * installed; list-append in ≤ 20 s and ≤ 1 GB. `OPERATIONS` sets another length, and `ONLY` one
+ * model. Memory is the peak resident size, as Linux reports it.
  *
  * Run: npm run bench -- long-histories
  */

@@ -1,6 +1,6 @@
 /**
- * ▲ ≤ 250 MB per worker, flat over 10,000 seeds: a process that runs short scenarios of the
- * reference Raft, and the memory it holds after each thousand. Run: npm run bench -- memory
+ * Looks for memory leaks: runs a short scenario of the reference Raft, and samples the RSS every
+ * thousand seeds. Target: ≤ 250 MB per worker, flat over 10,000 seeds. Run: npm run bench -- memory
  */
 import { join } from 'node:path';
 import { ROOT } from '../grader/os/paths.ts';

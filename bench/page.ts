@@ -1,8 +1,7 @@
 /**
- * ▲ The page of a run of 20,000 events is an interactive diagram within 1 s of being opened:
- * measured in Chromium, from the start of the navigation to the end of the first drawing, beside a
- * blank page.
- * Run: npm run bench -- page
+ * Times the page of a run with 20,000 events in Chromium, from navigation to the end of the first
+ * render, and compares it with a blank page. Target: interactive within 1 s. Run: npm run bench --
+ * page
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

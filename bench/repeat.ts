@@ -1,7 +1,7 @@
 /**
- * ▲ The same grade, 20 times, while all cores are busy with something else: byte-identical reports.
- * A solution that passes, and one with a planted bug that fails, is shrunk and explained.
- * Run: npm run bench -- repeat
+ * Checks that 20 gradings give byte-identical reports while all cores are under load. It grades a
+ * passing solution, and a mutant whose failure is shrunk and explained. Run: npm run bench --
+ * repeat
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';

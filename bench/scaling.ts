@@ -1,8 +1,8 @@
 /**
- * ▲ The cost of a virtual second grows linearly with the number of nodes, from 3 to 60: a node
- * among 60 has at most 1.5 × the events of one among 12, and an event costs at most 1.5 ×. Groups
- * of three replicas, each with a client that writes and reads its shards, and three controllers.
- * Run: npm run bench -- scaling
+ * Checks that the cost of a virtual second grows linearly with the number of nodes, from 3 to 60: a
+ * node among 60 has at most 1.5 × the events of one among 12, and an event costs at most 1.5 ×.
+ * Groups of three replicas, each with a client that writes and reads its shards, and three
+ * controllers. Run: npm run bench -- scaling
  */
 import { join } from 'node:path';
 import type { Cluster, NodeId, Scenario } from 'faultlab';
@@ -40,7 +40,7 @@ function workload(groups: number): Scenario {
   };
 }
 
-/** One short value after another into one of a few keys, so that no key or group gets heavier. */
+/** Reads and writes short values on a few keys, so that no key or group grows over time. */
 function runClient(cluster: Cluster, client: NodeId): void {
   const store = shardWorkload(cluster);
   const next = () => {

@@ -1,5 +1,5 @@
 /**
- * ▲ Measures how soon a cluster of three accepts writes (local binaries, cached template), and how
+ * Measures how soon a cluster of three accepts writes (local binaries, cached template), and how
  * long its teardown takes. `ONLY=etcd,kafka` selects systems. Those that are not installed are
  * skipped. Run: npm run bench -- servers
  */

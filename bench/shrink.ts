@@ -1,8 +1,8 @@
 /**
- * How small failures become: the first failing seed of each Raft mutant in each random scenario
- * that finds it, shrunk with the default budget. What counts is what a client sees: the operations
- * and faults that are left. Target: a median of at most 20. `LAB=kv-raft` for another lab,
- * `EVERY=5` for every fifth mutant, `VERBOSE=1` to print each run.
+ * Measures shrinking with the default budget, on the first failing seed of each Raft mutant in each
+ * random scenario that kills it. The size of a run is its number of operations and faults. Target:
+ * a median of at most 20. `LAB=kv-raft` for another lab, `EVERY=5` for every fifth mutant,
+ * `VERBOSE=1` to print each run.
  */
 
 import { syllabus } from '../grader/lab/catalog.ts';

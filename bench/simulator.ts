@@ -1,6 +1,7 @@
 /**
- * ▲ ≥ 250 k simulator events/s/core warm, ≥ 150 k with full tracing; ≥ 300 simulated seconds of a
- * 5-node Raft per CPU-second; ≤ 250 MB. Run: npm run bench -- simulator
+ * Measures the throughput of the simulator. Targets: ≥ 250 k simulator events/s/core warm, ≥ 150 k
+ * with full tracing; ≥ 300 simulated seconds of a 5-node Raft per CPU-second; ≤ 250 MB. Run: npm
+ * run bench -- simulator
  */
 import type { Scenario } from 'faultlab';
 import { load } from '../grader/bundler/loader.ts';

@@ -1,7 +1,7 @@
 /**
- * ▲ The static site needs at most 300 kB before its editor loads, and shows the first verdict within
- * 3 s of a cold load from localhost. Measured in Chromium, each time in a new profile.
- * Run: npm run bench -- site
+ * Measures how fast the static site loads. Targets: it needs at most 300 kB before its editor
+ * loads, and shows the first verdict within 3 s of a cold load from localhost. Measured in
+ * Chromium, each time in a new profile. Run: npm run bench -- site
  */
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

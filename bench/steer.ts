@@ -1,6 +1,6 @@
 /**
- * ▲ A step of `lab steer`, back or forward, answers within 100 ms for five nodes. This measures all
- * that the page is sent: the run, its view, its diagram and its pictures, as JSON.
+ * Times a step of `lab steer`, back or forward, with five nodes. Target: 100 ms. This includes
+ * everything that is sent to the page: the run, its view, its diagram and its pictures, as JSON.
  * Run: npm run bench -- steer
  */
 import { playForPage } from '../grader/app/steering.ts';

@@ -1,14 +1,14 @@
 /**
- * ▲ CPU seconds of `lab tla check` beside those of TLC, on models of real projects with a depth
- * limit. Target: a ratio of at most 0.2 on each. `TLA_PROJECTS` is a folder with checkouts from
- * GitHub, each at `owner/name`; `MODEL` selects models by a pattern.
+ * Compares the CPU time of `lab tla check` and TLC, on models of real projects with a depth limit.
+ * Target: a ratio of at most 0.2 on each. `TLA_PROJECTS` is a folder with checkouts from GitHub,
+ * each at `owner/name`; `MODEL` selects models by a pattern.
  *
  *     TLA_PROJECTS=~/src npm run bench -- tla-projects
  */
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { cutAtDepth, modelAt } from '../grader/tla/testing/models.ts';
+import { modelAt, withDepthLimit } from '../grader/tla/testing/models.ts';
 import { measurePair, printPairHeader } from './parts/tla-pair.ts';
 
 interface ProjectModel {
@@ -58,8 +58,8 @@ for (const [name, { path, depth, config }] of Object.entries(MODELS)) {
     // TLC refuses a second CHECK_DEADLOCK.
     const rest = own.replace(/^CHECK_DEADLOCK\b.*?\b(TRUE|FALSE)\b/ms, '');
     const whole = modelAt(join(TLA_PROJECTS, `${path}.tla`), `${rest}\nCHECK_DEADLOCK FALSE`);
-    const cut = cutAtDepth(whole, depth);
-    for (const file of [cut.specification, cut.config])
+    const bounded = withDepthLimit(whole, depth);
+    for (const file of [bounded.specification, bounded.config])
       writeFileSync(join(folder, file.name), file.text);
     measurePair(name, folder, 'Cut.tla', 'Cut.cfg');
   } finally {

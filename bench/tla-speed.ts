@@ -1,5 +1,5 @@
 /**
- * ▲ CPU seconds of `lab tla check` beside those of TLC with one worker, on ten models of
+ * Compares the CPU time of `lab tla check` and TLC with one worker, on ten models of
  * tlaplus/Examples. Target: a median ratio of at most 1/6. `TLA2TOOLS_JAR` is a class path with
  * TLC, the community modules and TLAPS.tla.
  *

@@ -1,7 +1,7 @@
 /**
- * ▲ The speedup of `lab tla check` with two workers over one. Target: 1.7 times. It also prints the
- * machine's upper bound: the speedup of two concurrent single-worker checks. It needs two idle
- * cores, and four minutes.
+ * Measures the speedup of `lab tla check` with two workers over one. Target: 1.7 times. It also
+ * prints the machine's upper bound: the speedup of two concurrent single-worker checks. It needs
+ * two idle cores, and four minutes.
  *
  *     [MODEL='Spec.tla --config Big.cfg'] npm run bench -- tla-workers
  */
@@ -61,8 +61,8 @@ for (const args of models) {
   const double = await timed(args, 2);
   deepStrictEqual(double.answer, single.answer);
   const pair = await Promise.all([timed(args, 1), timed(args, 1)]);
-  const machineGain = pair.reduce((sum, { seconds }) => sum + single.seconds / seconds, 0);
-  const figures = [single.seconds, double.seconds, single.seconds / double.seconds, machineGain];
+  const maxSpeedup = pair.reduce((sum, { seconds }) => sum + single.seconds / seconds, 0);
+  const figures = [single.seconds, double.seconds, single.seconds / double.seconds, maxSpeedup];
   print(
     basename(args[0] ?? ''),
     `${single.answer.distinct}`,

@@ -1,8 +1,7 @@
 /**
- * ▲ How fast `faultlab/tla` explores states, and in how much memory: two-phase commit and Paxos,
- * both from tla/testdata. CPU seconds of this process, with reading and compiling.
- * Run: npm run bench -- tla, or with TLA_STATES=10000000 for one large search and the memory that
- * it takes.
+ * Measures how fast `faultlab/tla` explores states, and in how much memory: two-phase commit and
+ * Paxos, both from tla/testdata. CPU seconds of this process, with reading and compiling. Run: npm
+ * run bench -- tla, or with TLA_STATES=10000000 for one large search and the memory that it takes.
  */
 import { type CheckOptions, check, type ModelSources } from '../grader/tla/index.ts';
 import { sampleModel } from '../grader/tla/testing/models.ts';

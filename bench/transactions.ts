@@ -1,5 +1,5 @@
 /**
- * ▲ Checks list-append and rw-register histories for strict serializability. Targets: ≥ 200,000
+ * Checks list-append and rw-register histories for strict serializability. Targets: ≥ 200,000
  * transactions per CPU second, at the same rate for 100,000 and 1,000,000 transactions. The
  * histories are first correct, and then have one stale read in a thousand.
  *

@@ -16,7 +16,7 @@ import { readAnswers } from './explain/answers.ts';
 import { planFor, readSchedule, type Schedule, savedSchedule } from './runs/schedules.ts';
 import { mergeProgress } from './workspace/progress-file.ts';
 import { findLab } from './workspace/select.ts';
-import { changeState, openState, readState, type State } from './workspace/state.ts';
+import { changeState, readState, readStateFile, type State } from './workspace/state.ts';
 
 const fixture = (name: string) => join(import.meta.dirname, 'testdata', 'version-1', name);
 const jsonOf = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
@@ -50,7 +50,7 @@ it('progress', () => {
 
 it('progress that was exported', () => {
   const local: State = { version: 1, labs: {} };
-  mergeProgress(local, openState(fixture('state.json')).state);
+  mergeProgress(local, readStateFile(fixture('state.json')).state);
   expect(local).toEqual(jsonOf(fixture('state.json')));
 });
 
@@ -65,8 +65,8 @@ it.each([
   const old = jsonOf(fixture(name));
   expect(schedule).toEqual({ ...old, version: 2, byPlace: true });
   const lab = (await findLab(slug).load()) as SimulatedLab;
-  const unvaried: SimulatedLab = { ...lab, randomize: { names: [], clocksApartMs: 0 } };
-  expect(planFor(schedule, unvaried)).toEqual(old.plan);
+  const withFixedNames: SimulatedLab = { ...lab, randomize: { names: [], clocksApartMs: 0 } };
+  expect(planFor(schedule, withFixedNames)).toEqual(old.plan);
   expect(old.plan).toHaveLength(steps);
 });
 
@@ -75,9 +75,9 @@ it('a shrunk run means the same nodes when the seed decides what they are called
   const lab = (await findLab('clocks').load()) as SimulatedLab;
   const { nodes } = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === 'B2')!;
   const names = namesFor(nodes, schedule.seed, ['v']);
-  const varied: SimulatedLab = { ...lab, randomize: { names: ['v'], clocksApartMs: 0 } };
-  const [calm, off, message] = planFor(schedule, varied);
-  expect(calm).toEqual(schedule.plan[0]);
+  const withRandomNames: SimulatedLab = { ...lab, randomize: { names: ['v'], clocksApartMs: 0 } };
+  const [firstStep, off, message] = planFor(schedule, withRandomNames);
+  expect(firstStep).toEqual(schedule.plan[0]);
   expect(off).toEqual({ atMs: 0, do: 'off', node: names[2] });
   expect(message).toEqual({ atMs: 0, do: 'message', from: names[3], to: names[1] });
   expect(names.slice(1, 4)).not.toEqual(['v2', 'v3', 'v4']);

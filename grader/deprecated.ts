@@ -6,7 +6,7 @@
 import { describeTransactionResult } from './checkers/transactions/describe.ts';
 import { setAnomalies } from './checkers/weak/convergence.ts';
 import type { ChartSeries, InvariantContext } from './cluster/interface.ts';
-import type { Randomization } from './cluster/node-rules.ts';
+import type { Randomization } from './cluster/node-config.ts';
 import type { NoOpPrograms } from './lab/mutant.ts';
 import { mutantsIn } from './lab/mutant.ts';
 import type { TriggerBudget } from './lab/outage.ts';

@@ -45,7 +45,7 @@ export type {
   InvariantContext,
   RequestOutcome,
 } from './cluster/interface.ts';
-export type { Randomization } from './cluster/node-rules.ts';
+export type { Randomization } from './cluster/node-config.ts';
 export { beginCall, type PendingCall } from './cluster/pending-call.ts';
 export { endAfter, endFaults } from './cluster/timed-faults.ts';
 export * from './deprecated.ts';

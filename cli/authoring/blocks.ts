@@ -1,7 +1,8 @@
 /**
- * Generated blocks are the parts of a page that would drift if people wrote them. A page holds a
- * pair of markers, `<!-- generated: NAME -->` and `<!-- end -->`, and the text between them is made
- * by the function of that name. The name `file PATH` works on any page, and quotes a source file.
+ * Rewrites the generated blocks of a Markdown page: the parts that would go stale if written by
+ * hand. A page holds a pair of markers, `<!-- generated: NAME -->` and `<!-- end -->`, and the text
+ * between them is made by the function of that name. The name `file PATH` works on any page, and
+ * quotes a source file.
  */
 import { join } from 'node:path';
 import { readText } from '../../grader/os/files.ts';

@@ -1,4 +1,4 @@
-/** The blocks that the handout of a lab may have. */
+/** Generates the Markdown blocks of a handout, such as its tables and sample failures. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { contractText } from '../../grader/authoring/contract-text.ts';

@@ -47,11 +47,11 @@ export type CourseOptions = ValuesOf<typeof COURSE_OPTIONS>;
 export function graderId(): string {
   const file = join(ROOT, 'dist', '.hash');
   const hash = existsSync(file) ? `+${readFileSync(file, 'utf8').slice(0, 12)}` : '';
-  return `${VERSION}${hash}${ownLabsHash()}`;
+  return `${VERSION}${hash}${customLabsHash()}`;
 }
 
 /** A short hash of the workspace's own labs; '' if it has none. */
-function ownLabsHash(): string {
+function customLabsHash(): string {
   const workspace = findWorkspace();
   const folders = customLabs(workspace).map((slug) => join(workspace, 'labs', slug));
   if (folders.length === 0) return '';

@@ -113,11 +113,11 @@ export function requireHandIns(path: string, { students, location }: Roster): vo
     handIn.type === 'named' ? existsSync(handIn.path) : handIn.type !== 'none';
   if (students.some(hasSubmission)) return;
   const first = students[0]?.handIn;
-  const found = (location?.type === 'nowhere' ? location.places : []).map(describePlace);
+  const found = (location?.type === 'nowhere' ? location.places : []).map(describeSearchedFolder);
   const lines = [
     `no student of ${JSON.stringify(path)} has a folder or a file`,
     `looked for: ${abbreviateList(students.map(({ name }) => name))}, and their other names and ids in the roster`,
-    ...found.slice(0, PLACES_MAX),
+    ...found.slice(0, FOLDERS_SHOWN_MAX),
     ...(first?.type === 'named' ? [`${sanitizeLine(displayPath(first.path))} is missing`] : []),
   ];
   throw new UsageError({
@@ -126,9 +126,9 @@ export function requireHandIns(path: string, { students, location }: Roster): vo
   });
 }
 
-const PLACES_MAX = 5;
+const FOLDERS_SHOWN_MAX = 5;
 
-function describePlace({ path, items, openError }: SearchedFolder): string {
+function describeSearchedFolder({ path, items, openError }: SearchedFolder): string {
   const contents =
     items.length > 0 ? `has ${abbreviateList(items.map(({ name }) => name))}` : 'has nothing else';
   return `${JSON.stringify(sanitizeLine(displayPath(path)))} ${openError ?? contents}`;

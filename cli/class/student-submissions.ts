@@ -3,12 +3,12 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { GradingFailure } from '../../grader/course/batch.ts';
 import { downloadAt } from '../../grader/course/download.ts';
-import { type GatheredHandIn, gatherHandIn } from '../../grader/course/gather.ts';
+import { type ExtractedHandIn, extractHandIn } from '../../grader/course/extract.ts';
 import { flattenUsageMessage } from '../../grader/course/missing-points.ts';
 import { exportForTool, type StudentSubmission, TOOLS } from '../../grader/course/similarity.ts';
 import type { HandIn, Student } from '../../grader/course/student.ts';
+import type { InvalidSubmission } from '../../grader/submission/errors.ts';
 import type { Submission } from '../../grader/submission/find.ts';
-import type { InvalidSubmission } from '../../grader/submission/mistakes.ts';
 import { entriesIn } from '../../grader/submission/read.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import { ZipError } from '../../grader/submission/zip.ts';
@@ -24,7 +24,7 @@ const absent = (why = ''): GradingFailure => ({
   trouble: `nothing was handed in${why}`,
 });
 /** A failure that only the instructor can resolve. The student has no mark until then. */
-const needsReview = (trouble: string): GradingFailure => ({ cause: 'submission', trouble });
+const needsReview = (reason: string): GradingFailure => ({ cause: 'submission', trouble: reason });
 
 /** Returns a student's submissions, or why there are none. An exception is the grader's fault. */
 export async function findStudentSubmissions(
@@ -44,11 +44,11 @@ export async function findStudentSubmissions(
         notes: [...notes, ...(each.notes ?? [])],
       }));
     }
-    const { kind, lab, isStandIn, mistake } = found;
+    const { kind, lab, isFallback, mistake } = found;
     if (kind === 'twice')
       return needsReview(`${mistake.text}; name the one that counts in a column dir`);
-    if (isStandIn && kind === 'not-begun') return absent(`: ${mistake.text}`);
-    if (isStandIn) return needsReview(`${mistake.text}; with --lab, that earns 0 points`);
+    if (isFallback && kind === 'not-begun') return absent(`: ${mistake.text}`);
+    if (isFallback) return needsReview(`${mistake.text}; with --lab, that earns 0 points`);
     return [{ lab, mistake, notes }];
   } catch (error) {
     if (error instanceof UsageError) return needsReview(error.message);
@@ -56,7 +56,7 @@ export async function findStudentSubmissions(
   }
 }
 
-async function gather(handIn: HandIn, scratch: string): Promise<GatheredHandIn | GradingFailure> {
+async function gather(handIn: HandIn, scratch: string): Promise<ExtractedHandIn | GradingFailure> {
   if (handIn.type === 'none') return absent();
   if (handIn.type === 'unclear') return needsReview(`${handIn.why}; add a column dir`);
   if (handIn.type === 'named') {
@@ -66,7 +66,7 @@ async function gather(handIn: HandIn, scratch: string): Promise<GatheredHandIn |
     return needsReview(`the roster names the folder ${displayPath(path)}, which is ${state}`);
   }
   try {
-    return await gatherHandIn(handIn, scratch);
+    return await extractHandIn(handIn, scratch);
   } catch (error) {
     if (!(error instanceof ZipError)) throw error;
     // The platform wrote this zip file, so the student may have done nothing wrong.

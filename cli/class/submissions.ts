@@ -6,12 +6,12 @@ import { course } from '../../grader/lab/catalog.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { BuildProblem } from '../../grader/results/report.ts';
 import { sanitizeLine, sanitizeProblem } from '../../grader/results/sanitize.ts';
-import type { Submission } from '../../grader/submission/find.ts';
 import {
-  describeMistake,
+  describeSubmissionError,
   guessLab,
-  type SubmissionMistake,
-} from '../../grader/submission/mistakes.ts';
+  type SubmissionError,
+} from '../../grader/submission/errors.ts';
+import type { Submission } from '../../grader/submission/find.ts';
 import { openSubmissions } from '../../grader/submission/open.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab } from '../workspace/select.ts';
@@ -21,12 +21,12 @@ export type HandInContents =
   | { readonly type: 'submissions'; readonly submissions: readonly Submission[] }
   | {
       readonly type: 'mistake';
-      readonly kind: SubmissionMistake['type'] | 'not-begun';
+      readonly kind: SubmissionError['type'] | 'not-begun';
       readonly lab: Lab;
       /**
        * Whether `lab` is a fallback (the first of the course), because the intended lab is unknown.
        */
-      readonly isStandIn: boolean;
+      readonly isFallback: boolean;
       readonly mistake: BuildProblem;
     };
 
@@ -57,8 +57,8 @@ export async function submissionsIn(
   const intendedLab = wanted ?? guessLab(search, labs);
   const lab = intendedLab ?? labs[0];
   if (lab === undefined) throw new UsageError({ what: 'this course has no lab', todo: 'lab list' });
-  const context = { lab, isStandIn: intendedLab === undefined };
-  const mistake = sanitizeProblem(describeMistake(search, context));
+  const context = { lab, isFallback: intendedLab === undefined };
+  const mistake = sanitizeProblem(describeSubmissionError(search, context));
   const kind = search.type === 'none' && search.isWorkspace ? 'not-begun' : search.type;
   return { type: 'mistake', kind, ...context, mistake };
 }

@@ -11,6 +11,12 @@ import type { Student } from '../../grader/course/student.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import {
+  CLASS_OPTIONS,
+  checkGradebookOptions,
+  latePolicyOf,
+  reportBatch,
+} from '../class/batch-report.ts';
+import {
   COURSE_OPTIONS,
   graderId,
   isolationLines,
@@ -18,12 +24,6 @@ import {
   seedChoiceId,
   seedsOf,
 } from '../class/options.ts';
-import {
-  CLASS_OPTIONS,
-  checkGradebookOptions,
-  latePolicyOf,
-  reportBatch,
-} from '../class/outcome.ts';
 import { formatRosterSummary, loadRoster, requireHandIns } from '../class/roster.ts';
 import { exportForSimilarityTool, findStudentSubmissions } from '../class/student-submissions.ts';
 import { defineCommand } from '../command.ts';

@@ -112,9 +112,9 @@ export const command = defineCommand({
       variants,
       seeds,
       onProgress: (runs) => progress.update({ type: 'seeds', ...runs }),
-      onRequirement(claim) {
+      onRequirement(requirement) {
         progress.clear();
-        printRequirement(ui, claim);
+        printRequirement(ui, requirement);
       },
     });
     const blocks = await checkGeneratedBlocks({ lab, mutants, update: update ?? false });

@@ -3,7 +3,7 @@
  * of a class.
  */
 import { compareResults, hasLosses } from '../../grader/course/compare.ts';
-import { loadResults } from '../class/outcome.ts';
+import { loadResults } from '../class/batch-report.ts';
 import { defineCommand } from '../command.ts';
 
 export const command = defineCommand({

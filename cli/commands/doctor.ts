@@ -177,13 +177,13 @@ async function showServers(ui: Ui): Promise<void> {
   const { supportsMountNamespaces } = await import(
     '../../grader/servers/harness/machines/mount-namespace.ts'
   );
-  const confinement = supportsMountNamespaces()
+  const sandboxNote = supportsMountNamespaces()
     ? 'what runs on a node cannot write outside of its cluster'
     : 'not for local binaries: commands that name a file outside are refused, but what a server is told to run is not held back (Linux does that, and containers)';
   ui.out(
     '',
     bold('Labs on real servers (FAULTLAB_BACKEND chooses; default: the first that suits)'),
-    ...formatCheck(supportsMountNamespaces() ? green('✓') : yellow('-'), 'sandbox', confinement),
+    ...formatCheck(supportsMountNamespaces() ? green('✓') : yellow('-'), 'sandbox', sandboxNote),
   );
   for (const name of SYSTEM_NAMES) ui.out('', ...(await checkSystem(ui, name)));
 }

@@ -24,14 +24,14 @@ async function startCluster(...words: string[]) {
   await lab('up', ...words);
   const { pid, socket } = findCluster(cwd);
   const folder = dirname(socket);
-  async function expectDownEndsAll() {
+  async function expectDownCleansUp() {
     expect((await lab('down')).stdout).toContain('nothing is left of it');
     expect(existsSync(folder)).toBe(false);
-    const isLeft = (each: { cwd: string; command: string }) =>
+    const isLeftover = (each: { cwd: string; command: string }) =>
       each.cwd.startsWith(folder) || each.command.includes(folder);
-    expect(listProcesses().filter(isLeft)).toEqual([]);
+    expect(listProcesses().filter(isLeftover)).toEqual([]);
   }
-  return { lab, pid, expectDownEndsAll };
+  return { lab, pid, expectDownCleansUp };
 }
 
 describe.for(['postgres', 'etcd', 'redis'] as const)('%s', async (system) => {
@@ -42,18 +42,18 @@ describe.for(['postgres', 'etcd', 'redis'] as const)('%s', async (system) => {
   if (skipReason !== undefined) console.warn(`skipped, no local ${system}: ${skipReason}`);
 
   test.skipIf(skipReason)('nodes that are frozen, cut, killed or wiped end', OPTIONS, async () => {
-    const { lab, expectDownEndsAll } = await startCluster(system, '--healthy');
+    const { lab, expectDownCleansUp } = await startCluster(system, '--healthy');
     await lab('status', system);
     for (const fault of ['n1 cut', 'n1 freeze', 'n2 kill', 'n2 wipe', 'n3 freeze'])
       await lab('shell', system, ...fault.split(' '));
-    await expectDownEndsAll();
+    await expectDownCleansUp();
   });
 
   // The daemon is the same for all systems.
   if (system !== 'etcd') return;
   test.skipIf(skipReason)('a daemon that hangs ends', OPTIONS, async () => {
-    const { pid, expectDownEndsAll } = await startCluster(system, '--healthy');
+    const { pid, expectDownCleansUp } = await startCluster(system, '--healthy');
     process.kill(pid, 'SIGSTOP');
-    await expectDownEndsAll();
+    await expectDownCleansUp();
   });
 });

@@ -1,4 +1,4 @@
-/** From each platform's download to the file with the marks, in one command. */
+/** Tests `lab batch` end to end, from each course platform's download to the gradebook. */
 import {
   existsSync,
   mkdirSync,

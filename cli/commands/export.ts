@@ -8,7 +8,7 @@ import {
   RECORD_FILE,
   readRecord,
 } from '../../grader/authoring/export-record.ts';
-import { applyUpdate, planUpdate, type Update } from '../../grader/authoring/export-update.ts';
+import { applyUpdate, planUpdate, type UpdatePlan } from '../../grader/authoring/export-update.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isOnServers } from '../../grader/lab/lab.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
@@ -106,9 +106,9 @@ function requireEmpty(folder: string): undefined {
 }
 
 function requireExport(folder: string): ExportRecord {
-  const reading = readRecord(folder);
-  if (reading.type === 'record') return reading.record;
-  if (reading.type === 'unreadable') {
+  const result = readRecord(folder);
+  if (result.type === 'record') return result.record;
+  if (result.type === 'unreadable') {
     const what = `${join(folder, RECORD_FILE)} is damaged, or a newer version has written it`;
     throw new UsageError({ what, todo: 'restore it with git, or export into a new folder' });
   }
@@ -122,7 +122,7 @@ const firstSteps = (target: string, audience: ExportRecord['audience']) =>
     : `cd ${displayPath(target)} && git init && npm ci && npx lab`;
 
 function describeUpdate(
-  { written, removed, kept, overwritten }: Update,
+  { written, removed, kept, overwritten }: UpdatePlan,
   { added, backupFolder }: { readonly added: readonly string[]; readonly backupFolder: string },
 ): string[] {
   const ifAny = (label: string, names: readonly string[], suffix = '') =>

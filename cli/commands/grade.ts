@@ -23,8 +23,8 @@ import { exitCodeOf, type Report, worstOf } from '../../grader/results/report.ts
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { withSubmissionCopy } from '../../grader/submission/copy.ts';
+import type { InvalidSubmission } from '../../grader/submission/errors.ts';
 import type { Submission } from '../../grader/submission/find.ts';
-import type { InvalidSubmission } from '../../grader/submission/mistakes.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import {
   COURSE_OPTIONS,

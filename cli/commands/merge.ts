@@ -7,7 +7,7 @@ import {
   checkGradebookOptions,
   loadResults,
   reportBatch,
-} from '../class/outcome.ts';
+} from '../class/batch-report.ts';
 import { formatRosterSummary, loadRoster } from '../class/roster.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';

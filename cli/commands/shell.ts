@@ -31,7 +31,7 @@ interface ShellContext {
 }
 
 const LIFECYCLE_COMMANDS = ['start', 'stop', 'restart'];
-/** The commands that every node has, apart from its programs. */
+/** The built-in commands of every node. */
 const OPERATIONS = [...LIFECYCLE_COMMANDS, ...Object.keys(FAULTS), 'help'];
 const COMMON_HELP = formatHelp({
   [LIFECYCLE_COMMANDS.join(', ')]: { usage: '', help: 'the server' },

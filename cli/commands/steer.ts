@@ -1,4 +1,6 @@
-/** `lab steer [lab] [scenario]`: the nodes stand still, and the student chooses what happens next. */
+/**
+ * `lab steer [lab] [scenario]`: pauses the simulation, and lets the student choose each next event.
+ */
 import { problemLines } from '../../grader/report/terminal.ts';
 import { steer } from '../../grader/steering/steer.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';

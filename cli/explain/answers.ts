@@ -9,13 +9,13 @@ import {
   type AnswersFile,
   parseAnswers,
   type StoredAnswer,
-  withTry,
+  withAttempt,
 } from '../../grader/questions/answers.ts';
 import { answerProblemOf, type Question } from '../../grader/questions/question.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { backUpDamagedFile, warnOfDamage } from '../workspace/damage.ts';
+import { backUpCorruptFile, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { withFileLock } from '../workspace/lock.ts';
 import { parseLenient } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
@@ -24,9 +24,9 @@ export const answersFile = (folder: string) => join(folder, ANSWERS_FILE);
 
 /** @throws {UsageError} if the file does not hold answers to this lab; it is left unchanged */
 export function readAnswers(folder: string, lab: string): AnswersFile {
-  const { answers, damage } = openAnswers(folder, lab);
+  const { answers, damage } = loadAnswers(folder, lab);
   const todo = 'correct it, or answer again: a copy is kept beside it before it is written';
-  warnOfDamage(answersFile(folder), damage, { todo });
+  warnOfCorruption(answersFile(folder), damage, { todo });
   return answers;
 }
 
@@ -39,21 +39,21 @@ export function saveAttempt(
 ): AnswersFile {
   const file = answersFile(folder);
   return withFileLock(file, () => {
-    const { answers, damage } = openAnswers(folder, lab);
-    if (damage.length > 0) backUpDamagedFile(file);
-    const after = withTry(answers, question, answer);
+    const { answers, damage } = loadAnswers(folder, lab);
+    if (damage.length > 0) backUpCorruptFile(file);
+    const after = withAttempt(answers, question, answer);
     writeAtomically(file, `${JSON.stringify(after, null, 2)}\n`);
     return after;
   });
 }
 
-interface OpenedAnswers {
+interface LoadedAnswers {
   readonly answers: AnswersFile;
   readonly damage: readonly string[];
 }
 
 /** Reads the valid answers. A damaged answer does not affect the others. */
-function openAnswers(folder: string, lab: string): OpenedAnswers {
+function loadAnswers(folder: string, lab: string): LoadedAnswers {
   const file = answersFile(folder);
   const empty: AnswersFile = { version: 1, lab, answers: {} };
   if (!existsSync(file)) return { answers: empty, damage: [] };

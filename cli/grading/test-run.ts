@@ -6,8 +6,8 @@ import { runBenchmark } from '../../grader/grading/benchmark.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
+import { benchmarkLines } from '../../grader/report/benchmark.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
-import { figureLines } from '../../grader/report/figures.ts';
 import { overviewLines } from '../../grader/report/overview.ts';
 import { failureLines, problemLines } from '../../grader/report/terminal.ts';
 import { isCutOff, type Report, type ScenarioResult } from '../../grader/results/report.ts';
@@ -105,6 +105,7 @@ async function showBenchmark(ui: Ui, { lab, options }: TestRequest): Promise<voi
   if (benchmark === undefined) return;
   const { submission, uses, program } = options;
   const measurement = await runBenchmark(benchmark, { lab: lab.slug, submission, uses, program });
-  if (measurement.kind === 'measured') ui.out('', ...figureLines(benchmark, measurement.figures));
+  if (measurement.kind === 'measured')
+    ui.out('', ...benchmarkLines(benchmark, measurement.figures));
   else ui.out('', ...wrap(`No figures, as the benchmark did not end: ${measurement.reason}`, 80));
 }

@@ -17,7 +17,9 @@ import { failuresIn, runTest, type TestRequest } from './test-run.ts';
 /** Changes are debounced, because editors write a file in several steps. */
 const DEBOUNCE_MS = 40;
 
-/** What a key does with the failing scenario, by the word that the footer shows: `hint`. */
+/**
+ * The keyboard actions on the failing scenario, keyed by their label in the footer, such as `hint`.
+ */
 export type ScenarioActions = Readonly<Record<string, (scenario: string) => Promise<unknown>>>;
 
 /** `request.lab` is the lab of the course: the student's scenarios are reloaded for each run. */

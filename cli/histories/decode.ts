@@ -44,20 +44,20 @@ interface Decoder {
  */
 function utf8OrCodePage(): Decoder {
   let isCodePage = false;
-  let held: Buffer = Buffer.alloc(0);
+  let pendingBytes: Buffer = Buffer.alloc(0);
   const decode = (bytes: Buffer) => {
     isCodePage ||= !isUtf8(bytes);
     return isCodePage ? iconv.decode(bytes, 'windows-1252') : bytes.toString();
   };
   return {
     write(chunk) {
-      const bytes = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
+      const bytes = pendingBytes.length === 0 ? chunk : Buffer.concat([pendingBytes, chunk]);
       // The last character may lack up to three of its bytes.
       const tail = bytes.subarray(-3);
       const lead = tail.findLastIndex((byte) => byte >= 0xc0);
-      held = tail.subarray(lead === -1 ? tail.length : lead);
-      return decode(bytes.subarray(0, bytes.length - held.length));
+      pendingBytes = tail.subarray(lead === -1 ? tail.length : lead);
+      return decode(bytes.subarray(0, bytes.length - pendingBytes.length));
     },
-    end: () => decode(held),
+    end: () => decode(pendingBytes),
   };
 }

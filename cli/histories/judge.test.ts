@@ -350,7 +350,7 @@ const lines = (...operations: object[]) =>
     .join('\n');
 const put = (asked: unknown) => ({ f: 'put', asked });
 const get = (answered: unknown) => ({ answered });
-const refusedCas = (...asked: string[]) => ({ f: 'cas', asked, answered: false });
+const failedCas = (...asked: string[]) => ({ f: 'cas', asked, answered: false });
 
 /** EDN events, as `process type f value`, with an optional `@time` and `#index`. */
 const edn = (events: string) =>
@@ -368,14 +368,9 @@ const edn = (events: string) =>
 const VERDICTS = { 'exit 0': 'ok', 'exit 1': 'violated', 'exit 3': 'undecided' };
 
 test.each<[string, string | Buffer, string | CheckHistoryOptions, string]>([
-  ['a cas that said no', lines(put('1'), refusedCas('2', '3'), get('1')), 'kv', 'ok'],
-  [
-    'a cas that said no, but did',
-    lines(put('1'), refusedCas('1', '3'), get('3')),
-    'kv',
-    'violated',
-  ],
-  ['the same for a register', lines(put('1'), refusedCas('1', '3'), get('3')), 'cas', 'violated'],
+  ['a cas that said no', lines(put('1'), failedCas('2', '3'), get('1')), 'kv', 'ok'],
+  ['a cas that said no, but did', lines(put('1'), failedCas('1', '3'), get('3')), 'kv', 'violated'],
+  ['the same for a register', lines(put('1'), failedCas('1', '3'), get('3')), 'cas', 'violated'],
   ['a lost put of the empty string', lines(put(''), get(null)), 'kv', 'violated'],
   ['a missing key, then the empty string', lines(get(null), put(''), get('')), 'kv', 'ok'],
   ['fields of no model', lines({ ...put('1'), keys: 3, node: 'n1' }, get('1')), 'kv', 'ok'],
@@ -416,7 +411,7 @@ test.each<[string, string | Buffer, string | CheckHistoryOptions, string]>([
   ],
   [
     'a refusal as "output" beside "f"',
-    lines(put('1'), { ...refusedCas('1', '2'), answered: undefined, output: false }, get('2')),
+    lines(put('1'), { ...failedCas('1', '2'), answered: undefined, output: false }, get('2')),
     'kv',
     'violated',
   ],
@@ -583,7 +578,7 @@ describe('the message', () => {
     ['refuses an answer that it would ignore', lines({ f: 'increment', answered: 7 }), 'counter'],
     ['refuses a put that said no', lines({ ...put('1'), answered: false }), 'kv'],
     ['refuses a write that ends with another value', log('0 write 1 → 2'), 'register'],
-    ['refuses a cas that answers a value', lines({ ...refusedCas('1', '2'), answered: '1' }), 'kv'],
+    ['refuses a cas that answers a value', lines({ ...failedCas('1', '2'), answered: '1' }), 'kv'],
     ['refuses a misspelt key', lines({ ...put('1'), key: undefined, Kye: 'x' }), 'kv'],
     ['refuses a misspelt answer', lines({ f: 'cas', asked: ['1', '2'], answer: false }), 'kv'],
     ['refuses a key beside the input', lines({ f: undefined, input: { kind: 'delete' } }), 'kv'],

@@ -1,4 +1,7 @@
-/** The routes behind `Backend`. Each checks its input, and calls what the commands call. */
+/**
+ * The HTTP routes that implement `Backend`. Each validates its input, and runs the same code as the
+ * CLI.
+ */
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { stream, streamSSE } from 'hono/streaming';
@@ -14,7 +17,7 @@ import { liveClusters } from './clusters.ts';
 import { followTrack, markHintRead, progressOf } from './progress.ts';
 import { Quizzes } from './questions.ts';
 import { replayInWorker } from './replays.ts';
-import { watchSaves } from './saves.ts';
+import { watchSaves } from './save-watcher.ts';
 import { addSteeringRoutes } from './steering.ts';
 import { testForPage } from './testing.ts';
 

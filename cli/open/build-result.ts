@@ -1,4 +1,4 @@
-/** Code that does not build is a result for a page to show, not an error. */
+/** Converts a submission's build errors into a result that the page can show. */
 import type { BuildResult } from '../../grader/app/backend.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 

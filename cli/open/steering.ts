@@ -1,4 +1,7 @@
-/** The routes behind `SteeringBackend`. One process serves all steps, so that it stays warm. */
+/**
+ * The HTTP routes that implement `SteeringBackend`. One process serves all steps, so that it stays
+ * warm.
+ */
 import type { Context, Hono } from 'hono';
 import { z } from 'zod';
 import { SteeringRules } from '../../grader/steering/rules.ts';

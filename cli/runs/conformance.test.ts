@@ -1,6 +1,6 @@
 /**
- * Orders of events that are rare in real runs: replies that overtake each other, and ill-timed
- * crashes.
+ * Tests trace validation on event orders that are rare in real runs: reordered replies, and
+ * ill-timed crashes.
  */
 import { expect, test } from 'vitest';
 import type { WireMessage } from '../../grader/sim/network.ts';
@@ -23,9 +23,9 @@ function election(candidate: string, term: unknown) {
   const reply = (body: object) =>
     sendAndDeliver({ ...common, kind: 'reply', from: 'c', to: candidate, body });
   return {
-    asks: sendAndDeliver({ ...common, kind: 'request', from: candidate, to: 'c', body: args }),
-    yes: reply({ term, voteGranted: true }),
-    no: (own: number) => reply({ term: own, voteGranted: false }),
+    request: sendAndDeliver({ ...common, kind: 'request', from: candidate, to: 'c', body: args }),
+    granted: reply({ term, voteGranted: true }),
+    denied: (own: number) => reply({ term: own, voteGranted: false }),
   };
 }
 
@@ -35,27 +35,27 @@ const [a1, b1, b2, b3] = [election('a', 1), election('b', 1), election('b', 2), 
 test.each([
   [
     'a vote that waits for the disk may be overtaken',
-    [a1.asks, b2.asks, b2.yes, a1.yes],
+    [a1.request, b2.request, b2.granted, a1.granted],
     undefined,
   ],
   [
     'so may a refusal, while its request comes again',
-    [b2.asks, a1.asks, b3.asks, b3.yes, a1.asks, a1.no(2)],
+    [b2.request, a1.request, b3.request, b3.granted, a1.request, a1.denied(2)],
     undefined,
   ],
   [
     'a crash may lose a term that only a refusal has named',
-    [b2.asks, b2.no(2), crash, a1.asks, a1.yes],
+    [b2.request, b2.denied(2), crash, a1.request, a1.granted],
     undefined,
   ],
   [
     'a crash may not lose a vote',
-    [a1.asks, a1.yes, crash, b1.asks, b1.yes],
+    [a1.request, a1.granted, crash, b1.request, b1.granted],
     'c votes for b in term 1, in which it has voted for a',
   ],
   [
     'a field that is no number is named',
-    [election('a', '1').asks],
+    [election('a', '1').request],
     'term is "1", and must be a whole number of at least 0',
   ],
 ])('%s', (_, events, evidence) => {

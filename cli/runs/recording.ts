@@ -8,7 +8,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { formatBareSeconds, plural } from '../../grader/results/text.ts';
-import { trySave } from '../workspace/damage.ts';
+import { trySave } from '../workspace/file-warnings.ts';
 
 const formatEvent = ({ atMs, node = '', kind, text }: TraceLine) =>
   `${formatBareSeconds(atMs)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;

@@ -13,7 +13,7 @@ import type { Report, ScenarioResult, Step } from '../../grader/results/report.t
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import { namesFor, nodeIdsOf } from '../../grader/sim/names.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { trySave, warnOfDamage } from '../workspace/damage.ts';
+import { trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { parseStored, type StoredFormat } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
@@ -118,7 +118,7 @@ export function savedSchedule(root: string, lab: string, scenario: string): Sche
   const parsed = tryReadSchedule(file);
   if ('schedule' in parsed) return parsed.schedule;
   const todo = `nothing, or find it again: lab test ${lab} ${scenario}`;
-  warnOfDamage(file, [parsed.wrong], { effect: 'this shrunk run is not used', todo });
+  warnOfCorruption(file, [parsed.problem], { effect: 'this shrunk run is not used', todo });
   return undefined;
 }
 
@@ -127,18 +127,18 @@ export function readSchedule(file: string): Schedule {
   const parsed = tryReadSchedule(file);
   if ('schedule' in parsed) return parsed.schedule;
   const todo = 'give a file that lab test wrote to .lab/failures, or a lab and a scenario';
-  throw new UsageError({ what: `${displayPath(file)} is no schedule: ${parsed.wrong}`, todo });
+  throw new UsageError({ what: `${displayPath(file)} is no schedule: ${parsed.problem}`, todo });
 }
 
 /** Any damage invalidates the whole file, because a plan with a missing step is a different run. */
-function tryReadSchedule(file: string): { schedule: Schedule } | { wrong: string } {
+function tryReadSchedule(file: string): { schedule: Schedule } | { problem: string } {
   try {
     const opened = parseStored(readText(file), FORMAT);
-    if ('tooNew' in opened) return { wrong: `it ${opened.tooNew}` };
+    if ('tooNew' in opened) return { problem: `it ${opened.tooNew}` };
     const { value, damage } = opened;
     if (value !== undefined && damage.length === 0) return { schedule: value };
-    return { wrong: damage[0] ?? 'it is empty' };
+    return { problem: damage[0] ?? 'it is empty' };
   } catch (error) {
-    return { wrong: (error as Error).message };
+    return { problem: (error as Error).message };
   }
 }

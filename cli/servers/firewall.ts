@@ -1,4 +1,7 @@
-/** What `cut` and `heal` do on a real network: they run firewall commands, and show them. */
+/**
+ * Implements `cut` and `heal` on a real network with firewall commands, which are shown to the
+ * user.
+ */
 import type { ToolResult } from '../../grader/servers/common.ts';
 import { CLIENTS } from '../../grader/servers/harness/cluster/links.ts';
 import {
@@ -46,7 +49,7 @@ export async function cutByFirewall(
   return commands.join('\n');
 }
 
-/** Ends a node's freeze, and empties its firewall. */
+/** Unfreezes a node, and flushes its firewall rules. */
 export async function healFirewall(cluster: RunningCluster, node: string): Promise<string> {
   await injectFault(cluster, { type: 'fault', fault: 'heal', node, others: [] });
   await runAll(cluster, node, [

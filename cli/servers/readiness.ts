@@ -4,7 +4,7 @@ import { findBackend, missingCapabilities, requirementsOf } from '../../grader/s
 import type { Backend, Capability } from '../../grader/servers/harness/machines/machine.ts';
 import type { Installable } from '../../grader/servers/install-script.ts';
 
-const DISKS = 'disk-limit';
+const DISK_LIMIT = 'disk-limit';
 
 export type Readiness =
   | { readonly type: 'ready'; readonly backend: Backend }
@@ -27,11 +27,12 @@ export async function readinessOf(lab: ServerLab): Promise<Readiness> {
 export async function installablesOf(lab: ServerLab): Promise<Installable[]> {
   const readiness = await readinessOf(lab);
   if (readiness.type === 'ready') return [];
-  const lacking =
+  const missing =
     readiness.type === 'lacking' ? readiness.missing : requirementsOf(scenariosOf(lab));
-  const needsSystem = readiness.type === 'no backend' || lacking.some((name) => name !== DISKS);
+  const needsSystem =
+    readiness.type === 'no backend' || missing.some((name) => name !== DISK_LIMIT);
   return [
     ...(needsSystem ? [lab.on] : []),
-    ...(lacking.includes(DISKS) ? (['postgres-image'] as const) : []),
+    ...(missing.includes(DISK_LIMIT) ? (['postgres-image'] as const) : []),
   ];
 }

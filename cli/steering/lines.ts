@@ -56,7 +56,7 @@ function messageLine(
   );
 }
 
-/** The last step that is done, and what it has caused. */
+/** The last executed step and its effects. */
 export function stepLines(view: SteeringView): string[] {
   const { script, stepsBegun, effects } = view;
   const step = script.steps[stepsBegun - 1];

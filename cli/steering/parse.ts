@@ -43,13 +43,13 @@ class WordReader {
     return this.#rest.length === 0;
   }
 
-  refuse(what: string, allowed?: readonly string[]): never {
+  fail(what: string, allowed?: readonly string[]): never {
     const { name, usage } = this.#verb;
     throw new UsageError({ what, allowed, todo: `${name} ${usage}`.trim() });
   }
 
   #next(what: string): string {
-    return this.#rest.shift() ?? this.refuse(`${this.#verb.name} needs ${what}`);
+    return this.#rest.shift() ?? this.fail(`${this.#verb.name} needs ${what}`);
   }
 
   all(): string[] {
@@ -59,14 +59,14 @@ class WordReader {
   number(what: string, max: number): number {
     const word = this.#next(what);
     if (/^\d+$/.test(word) && Number(word) >= 1 && Number(word) <= max) return Number(word);
-    return this.refuse(`${JSON.stringify(word)} is not ${what} from 1 to ${max}`);
+    return this.fail(`${JSON.stringify(word)} is not ${what} from 1 to ${max}`);
   }
 
   node(): string {
     const word = this.#next('a node');
     const ids = this.#view.nodes.map(({ id }) => id);
     if (ids.includes(word.toLowerCase())) return word.toLowerCase();
-    return this.refuse(`there is no node ${JSON.stringify(word)}`, ids);
+    return this.fail(`there is no node ${JSON.stringify(word)}`, ids);
   }
 
   /** The remaining words as nodes; undefined if there are none. */
@@ -91,9 +91,7 @@ export function parseLine(line: string, view: SteeringView): Input | undefined {
   }
   const words = new WordReader(rest, verb, view);
   const input = verb.parse(words);
-  return words.isEmpty
-    ? input
-    : words.refuse(`${JSON.stringify(words.all().join(' '))} is too much`);
+  return words.isEmpty ? input : words.fail(`${JSON.stringify(words.all().join(' '))} is too much`);
 }
 
 const stepVerb = (
@@ -112,7 +110,7 @@ const HELP = {
   wipe: 'crash it, and give it an empty disk',
 };
 
-/** All that can be typed in this run. */
+/** The commands that are available in this run. */
 export function verbsOf(view: SteeringView): Verb[] {
   const ms = (words: WordReader) => words.number('a time in ms', STEP_MS_MAX);
   const timer = stepVerb(
@@ -125,9 +123,9 @@ export function verbsOf(view: SteeringView): Verb[] {
   return [
     ...MESSAGE_ACTIONS.map((action) =>
       stepVerb([action, '<number>', HELP[action]], (words) => {
-        if (view.messages.length === 0) words.refuse('no message is waiting');
+        if (view.messages.length === 0) words.fail('no message is waiting');
         const message = view.messages[words.number('a message', view.messages.length) - 1];
-        return message ? { do: action, ...message.address } : words.refuse('it is not waiting');
+        return message ? { do: action, ...message.address } : words.fail('it is not waiting');
       }),
     ),
     stepVerb(['exchange', '[node…]', 'deliver all messages, or all among these'], (words) => ({
@@ -173,10 +171,10 @@ function operationVerb({ name, nodes, inputs }: OperationView): Verb {
       const [key = '', text] = pair.split(/=(.*)/);
       const values = Object.hasOwn(inputs, key) ? inputs[key] : undefined;
       if (values === undefined)
-        return words.refuse(`${name} has no input ${JSON.stringify(key)}`, Object.keys(inputs));
+        return words.fail(`${name} has no input ${JSON.stringify(key)}`, Object.keys(inputs));
       const index = values.findIndex((value) => value === text || formatInput(value) === text);
       if (index < 0)
-        words.refuse(`${key} cannot be ${JSON.stringify(text ?? '')}`, values.map(formatInput));
+        words.fail(`${key} cannot be ${JSON.stringify(text ?? '')}`, values.map(formatInput));
       return [key, values[index]];
     });
     const input = chosen.length > 0 ? Object.fromEntries(chosen) : undefined;
@@ -233,7 +231,7 @@ const SESSION_VERBS: readonly Verb[] = [
     help: 'keep the steps so far as a scenario of your own',
     parse: (words) =>
       words.isEmpty
-        ? words.refuse('save needs a title')
+        ? words.fail('save needs a title')
         : { kind: 'save', title: words.all().join(' ') },
   },
   plainVerb('steps', 'list the steps of this branch'),

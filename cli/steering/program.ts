@@ -1,6 +1,6 @@
 /**
- * The program that is steered. Its session stays open, because a warm one answers a step in
- * milliseconds. It is opened again when the student has saved a file.
+ * Loads and caches the program that `lab steer` runs. Its session stays open, because a warm one
+ * answers a step in milliseconds. It is opened again when the student has saved a file.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -54,8 +54,8 @@ export class ProgramCache {
   async open(choice: ProgramChoice): Promise<OpenProgram> {
     const courseLab = await steerableLab(choice.lab);
     const labs = await withUsedLabs(courseLab);
-    const versions = labs.flatMap(({ slug }) => versionsIn(workFolder(this.#root, slug)));
-    const key = JSON.stringify([choice.lab, choice.solution, choice.mutant, versions]);
+    const fileStamps = labs.flatMap(({ slug }) => fileStampsIn(workFolder(this.#root, slug)));
+    const key = JSON.stringify([choice.lab, choice.solution, choice.mutant, fileStamps]);
     if (this.#current?.key === key) return this.#current.program;
     this.close();
     const { submission, ...options } = await chooseProgram(this.#root, courseLab, choice);
@@ -67,11 +67,11 @@ export class ProgramCache {
 }
 
 /** The name, size and time of each source file below a folder, which need not exist. */
-function versionsIn(path: string): string[] {
+function fileStampsIn(path: string): string[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isDirectory())
     return stats && isSource(path) ? [`${path} ${stats.size} ${stats.mtimeMs}`] : [];
   return readdirSync(path, { withFileTypes: true })
     .filter((entry) => !isIgnored(entry.name) && (isSource(entry.name) || entry.isDirectory()))
-    .flatMap(({ name }) => versionsIn(join(path, name)));
+    .flatMap(({ name }) => fileStampsIn(join(path, name)));
 }

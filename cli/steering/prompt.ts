@@ -1,7 +1,7 @@
 /**
  * `lab steer --terminal`: reads one choice from each line. A person is shown the state after each
- * step, and can try again after a mistake. From a pipe, the first line that cannot be done ends the
- * command, because the lines after it would no longer mean what they were written for.
+ * step, and can try again after a mistake. From a pipe, the first failing line aborts the command,
+ * because later lines depend on it.
  */
 import { createInterface } from 'node:readline';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
@@ -12,7 +12,7 @@ import { wrap } from '../../grader/results/text.ts';
 import { doneStepsOf, historyOf, moveTo, switchTo } from '../../grader/steering/history.ts';
 import {
   goTo,
-  type Player,
+  type ScriptRunner,
   type SteeringState,
   takeStep,
 } from '../../grader/steering/navigation.ts';
@@ -41,7 +41,7 @@ interface Frame {
 export interface PromptOptions {
   readonly lab: string;
   readonly script: SteeringScript;
-  readonly play: Player<Frame>;
+  readonly play: ScriptRunner<Frame>;
   readonly save: (scenario: SteeringScript & { readonly title: string }) => Promise<SavedScenario>;
   readonly input: NodeJS.ReadableStream;
 }
@@ -97,7 +97,7 @@ class Prompt {
     return this.#state.frame.view;
   }
 
-  /** Returns whether to read another line. @throws {UsageError} for a line that makes no sense */
+  /** Returns whether to read another line. @throws {UsageError} for an invalid line */
   async handleLine(line: string): Promise<boolean> {
     const input = parseLine(line, this.#view);
     if (input === undefined) return true;

@@ -1,4 +1,4 @@
-/** Finds the beginning of a steering session in a workspace, where failures and points are kept. */
+/** Chooses the starting point of `lab steer`, from the workspace's saved failures and progress. */
 import type { SteeringStart } from '../../grader/steering/start.ts';
 import { partsWithPoints, startSteering } from '../../grader/steering/start.ts';
 import { chooseRun } from '../runs/choose-run.ts';

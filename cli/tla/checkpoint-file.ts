@@ -57,14 +57,14 @@ export class CheckpointFile implements CheckpointStore {
       };
       const format = readBytes(FORMAT.length);
       if (!format.includes(FORMAT_NAME))
-        this.#refuse('is no checkpoint', 'give --checkpoint the name of a new file');
+        this.#fail('is no checkpoint', 'give --checkpoint the name of a new file');
       if (!format.equals(FORMAT))
-        this.#refuse(
+        this.#fail(
           'is a checkpoint of another version of faultlab',
           'go on with that version, or delete the file to begin again',
         );
       if (!readBytes(HASH_BYTES).equals(this.#modelHash))
-        this.#refuse(
+        this.#fail(
           'is the checkpoint of another specification, configuration or seed',
           'delete it to begin again, or give --checkpoint another file',
         );
@@ -113,14 +113,14 @@ export class CheckpointFile implements CheckpointStore {
       return write();
     } catch (error) {
       const { code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
-      return this.#refuse(
+      return this.#fail(
         `cannot be written (${code})`,
         'give --checkpoint a file in a folder of yours, on a disk with room',
       );
     }
   }
 
-  #refuse(what: string, todo: string): never {
+  #fail(what: string, todo: string): never {
     throw new UsageError({ what: `${JSON.stringify(this.#path)} ${what}`, todo });
   }
 }

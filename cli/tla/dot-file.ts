@@ -6,7 +6,7 @@ import { UsageError } from '../terminal/errors.ts';
 const CHUNK_LINES = 1000;
 
 /**
- * Call this before the search, so that a wrong path does not cost its time.
+ * Call this before the search, so that a bad path fails early.
  * @throws {UsageError} if the file cannot be written
  */
 export function dotWriterFor(path: string): (graph: StateGraphData) => void {

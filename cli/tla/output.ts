@@ -87,6 +87,6 @@ function pageData(model: PageModel, summary: CheckSummary): TlaPageData {
   }
   const { loopsTo } = finding.trace;
   const last = loopsTo === undefined ? steps.pop() : undefined;
-  if (last !== undefined) steps.push({ ...last, broken: finding.name });
+  if (last !== undefined) steps.push({ ...last, violatedProperty: finding.name });
   return { ...common, verdict: 'violated', at: lineOf(finding.at), steps, loopsTo };
 }

@@ -1,4 +1,4 @@
-/** TLC's command lines become those of `lab tla`. */
+/** Tests the translation of TLC's flags to options of `lab tla`. */
 import { expect, test } from 'vitest';
 import { fromTlcFlags } from './tlc-flags.ts';
 

@@ -34,8 +34,8 @@ export function validateOptions(job: TlaJob): void {
       what: `--workers got ${workers}, and the built-in engine has at most ${WORKERS_MAX}`,
       todo: 'give no more than this machine has cores',
     });
-  const { mode, refused } = modeOf(job);
-  const unsupported = refused.find((name) => job.options[name]);
+  const { mode, incompatible } = modeOf(job);
+  const unsupported = incompatible.find((name) => job.options[name]);
   if (unsupported === undefined) return;
   const option = `--${unsupported.replace(/[A-Z]/, '-$&').toLowerCase()}`;
   throw new UsageError({ what: `${option} does not go with ${mode}`, todo: `leave out ${option}` });
@@ -43,16 +43,16 @@ export function validateOptions(job: TlaJob): void {
 
 function modeOf({ task, options }: TlaJob): {
   readonly mode: string;
-  readonly refused: readonly OptionName[];
+  readonly incompatible: readonly OptionName[];
 } {
   if (task === 'explore')
     return {
       mode: 'lab tla explore',
-      refused: [...BUILTIN_OPTIONS, 'engine', 'workers', 'tlcOutput', 'json'],
+      incompatible: [...BUILTIN_OPTIONS, 'engine', 'workers', 'tlcOutput', 'json'],
     };
   if (options.tlcOutput !== undefined)
-    return { mode: '--tlc-output', refused: [...BUILTIN_OPTIONS, 'workers'] };
-  if (options.engine === 'tlc') return { mode: '--engine tlc', refused: BUILTIN_OPTIONS };
-  if (options.simulate !== undefined) return { mode: '--simulate', refused: SEARCH_OPTIONS };
-  return { mode: 'the built-in engine', refused: [] };
+    return { mode: '--tlc-output', incompatible: [...BUILTIN_OPTIONS, 'workers'] };
+  if (options.engine === 'tlc') return { mode: '--engine tlc', incompatible: BUILTIN_OPTIONS };
+  if (options.simulate !== undefined) return { mode: '--simulate', incompatible: SEARCH_OPTIONS };
+  return { mode: 'the built-in engine', incompatible: [] };
 }

@@ -5,7 +5,7 @@
 import { mkdirSync, rmdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { makeFolders } from '../../grader/os/files.ts';
-import { warn } from './damage.ts';
+import { warn } from './file-warnings.ts';
 import { displayPath } from './workspace.ts';
 
 /**

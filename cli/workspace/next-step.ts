@@ -44,7 +44,7 @@ function hasAnsweredAll({ labs }: State, { slug }: Lab): boolean {
   return asked > 0 && right === asked;
 }
 
-/** How to go on with a step that has unfinished parts. */
+/** Suggests the next command for a step that has unfinished parts. */
 function suggestionFor(root: string, state: State, step: LoadedStep): Suggestion {
   const { slug, title } = step.lab;
   if (!existsSync(workFolder(root, slug)))

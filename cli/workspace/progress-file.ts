@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { warnOfDamage } from './damage.ts';
-import { type LabState, openState, readState, type State, saveState } from './state.ts';
+import { warnOfCorruption } from './file-warnings.ts';
+import { type LabState, readState, readStateFile, type State, saveState } from './state.ts';
 import { displayPath } from './workspace.ts';
 
 export function exportProgress(ui: Ui, root: string, file: string): number {
@@ -24,15 +24,15 @@ export function importProgress(ui: Ui, root: string, file: string): number {
     const what = `${JSON.stringify(file)} holds no progress: ${damage[0]}`;
     throw new UsageError({ what, todo });
   }
-  warnOfDamage(file, damage, { todo: 'correct it and import it again, if that part matters' });
+  warnOfCorruption(file, damage, { todo: 'correct it and import it again, if that part matters' });
   saveState(root, (state) => mergeProgress(state, other));
   ui.out('Imported. Whatever was achieved on either machine counts.');
   return 0;
 }
 
-function readProgressFile(file: string, todo: string): ReturnType<typeof openState> {
+function readProgressFile(file: string, todo: string): ReturnType<typeof readStateFile> {
   try {
-    return openState(file);
+    return readStateFile(file);
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const what = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;

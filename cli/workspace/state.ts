@@ -8,7 +8,7 @@ import { stateFile } from '../../grader/os/workspace.ts';
 import { type BestPoints, raiseBestPoints } from '../../grader/results/best-points.ts';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { backUpDamagedFile, trySave, warnOfDamage } from './damage.ts';
+import { backUpCorruptFile, trySave, warnOfCorruption } from './file-warnings.ts';
 import { withFileLock } from './lock.ts';
 import { parseStored, type StoredFormat } from './stored-json.ts';
 import { displayPath } from './workspace.ts';
@@ -84,13 +84,13 @@ const FORMAT: StoredFormat<State> = {
 };
 
 /** Reads the valid parts of a progress file. @throws {UsageError} if a later version wrote it */
-export function openState(file: string): { state: State; damage: readonly string[] } {
-  const opened = parseStored(readText(file), FORMAT);
-  if ('tooNew' in opened) {
+export function readStateFile(file: string): { state: State; damage: readonly string[] } {
+  const parsed = parseStored(readText(file), FORMAT);
+  if ('tooNew' in parsed) {
     const todo = 'use the version of the lab that wrote it; this one leaves it as it is';
-    throw new UsageError({ what: `${displayPath(file)} ${opened.tooNew}`, todo });
+    throw new UsageError({ what: `${displayPath(file)} ${parsed.tooNew}`, todo });
   }
-  return { state: opened.value ?? emptyState(), damage: opened.damage };
+  return { state: parsed.value ?? emptyState(), damage: parsed.damage };
 }
 
 const emptyState = (): State => ({ version: 1, labs: {} });
@@ -99,14 +99,14 @@ const emptyState = (): State => ({ version: 1, labs: {} });
 export function readState(root: string): State {
   const { state, damage } = loadStateOrEmpty(root);
   const todo = 'correct it, or go on: before it is written again, a copy is kept beside it';
-  warnOfDamage(stateFile(root), damage, { todo });
+  warnOfCorruption(stateFile(root), damage, { todo });
   return state;
 }
 
-function loadStateOrEmpty(root: string): ReturnType<typeof openState> {
+function loadStateOrEmpty(root: string): ReturnType<typeof readStateFile> {
   const file = stateFile(root);
   try {
-    return openState(file);
+    return readStateFile(file);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') return { state: emptyState(), damage: [] };
@@ -138,7 +138,7 @@ export function saveState(root: string, change: (state: State) => void): State {
   const file = stateFile(root);
   return withFileLock(file, () => {
     const { state, damage } = loadStateOrEmpty(root);
-    if (damage.length > 0) backUpDamagedFile(file);
+    if (damage.length > 0) backUpCorruptFile(file);
     change(state);
     writeAtomically(file, `${JSON.stringify(state, null, 2)}\n`);
     return state;

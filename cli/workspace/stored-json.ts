@@ -35,7 +35,7 @@ export function parseStored<T>(
   const current = migrations.length + 1;
   const { version } = value;
   const isVersion = Number.isSafeInteger(version) && (version as number) >= 1;
-  if (!isVersion) damage.push(describeDamage(['version'], version, String(current)));
+  if (!isVersion) damage.push(describeInvalidValue(['version'], version, String(current)));
   const stored = isVersion ? (version as number) : current;
   if (stored > current)
     return { tooNew: `has version ${stored}; this lab reads version ${current}` };
@@ -49,11 +49,13 @@ export function parseLenient(text: string): { value: unknown; damage: string[] }
   try {
     return { value: JSON.parse(text), damage: [] };
   } catch {
-    return text.trim() === '' ? { value: undefined, damage: ['it is empty'] } : parseDamaged(text);
+    return text.trim() === ''
+      ? { value: undefined, damage: ['it is empty'] }
+      : parseWithRecovery(text);
   }
 }
 
-function parseDamaged(text: string): { value: unknown; damage: string[] } {
+function parseWithRecovery(text: string): { value: unknown; damage: string[] } {
   const errors: ParseError[] = [];
   // A number at the very end of a truncated file may have lost digits, so it is dropped.
   const value: unknown = parse(text.replace(/[\w.+-]+\s*$/, ''), errors, {
@@ -61,8 +63,8 @@ function parseDamaged(text: string): { value: unknown; damage: string[] } {
     disallowComments: true,
   });
   for (const { error, offset } of errors) {
-    const isCutOff = printParseErrorCode(error) === 'UnexpectedEndOfString';
-    if (isCutOff && isJsonObject(value)) remove(value, getLocation(text, offset).path);
+    const isTruncated = printParseErrorCode(error) === 'UnexpectedEndOfString';
+    if (isTruncated && isJsonObject(value)) remove(value, getLocation(text, offset).path);
   }
   // The parser can report one mistake twice, so only the first error at each offset is kept.
   const distinctErrors = errors.filter(
@@ -86,7 +88,7 @@ function salvage<T>(schema: z.ZodType<T>, value: JsonObject, damage: string[]): 
     if (parsed.success) return parsed.data;
     for (const { path, message } of parsed.error.issues) {
       const found = valueAt(value, path);
-      if (!removed.has(formatPath(path))) damage.push(describeDamage(path, found, message));
+      if (!removed.has(formatPath(path))) damage.push(describeInvalidValue(path, found, message));
       // An object that lacks a required field is removed entirely.
       const jsonPath = found === undefined ? path.slice(0, -1) : path;
       if (jsonPath.length === 0) return undefined;
@@ -111,7 +113,7 @@ function remove(value: JsonObject, jsonPath: JsonPath): void {
 
 const formatPath = (jsonPath: JsonPath) => jsonPath.map(String).join('.');
 
-function describeDamage(jsonPath: JsonPath, value: unknown, allowed: string): string {
+function describeInvalidValue(jsonPath: JsonPath, value: unknown, allowed: string): string {
   const what = value === undefined ? 'is missing' : `is ${formatValue(value)}`;
   return `${sanitizeLine(formatPath(jsonPath))} ${what}; allowed: ${allowed}`;
 }

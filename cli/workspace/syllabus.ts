@@ -1,7 +1,7 @@
 /** Formats the syllabus with the student's progress, for a terminal or as a Markdown table. */
 import { existsSync } from 'node:fs';
 import type { CatalogEntry } from '../../grader/lab/catalog.ts';
-import { additions, course, outages } from '../../grader/lab/catalog.ts';
+import { course, outages, workspaceLabs } from '../../grader/lab/catalog.ts';
 import { type Lab, pointsOf, pointsOfPart } from '../../grader/lab/lab.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
@@ -60,7 +60,9 @@ const formatProgress = (row: SyllabusRow) =>
 
 /** Outages and custom labs get their own headings. */
 export function syllabusLines(rows: readonly SyllabusRow[], { style }: Ui): string[] {
-  const firstCustomSlug = rows.find(({ slug }) => additions.some((own) => own.slug === slug))?.slug;
+  const firstCustomSlug = rows.find(({ slug }) =>
+    workspaceLabs.some((own) => own.slug === slug),
+  )?.slug;
   const margin = ' '.repeat(SLUG_COLUMNS + 2);
   return rows.flatMap((row) => {
     const mark = row.earned === row.points ? '✓' : row.started ? '>' : ' ';

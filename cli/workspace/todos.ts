@@ -18,7 +18,7 @@ export const editableFilesIn = (folder: string, { given }: Pick<Lab, 'given'>): 
  * files come in the order in which that part of the handout names them, or else its introduction.
  */
 export function todosIn(folder: string, lab: LabOutline, handout = ''): LocatedTodo[] {
-  const mentionOf = ({ file, target }: LocatedTodo) => {
+  const handoutPositionOf = ({ file, target }: LocatedTodo) => {
     const name = `\`${file}\``;
     const inPart = handout.indexOf(name, handout.indexOf(`## Part ${target[0]}`));
     if (inPart >= 0) return inPart;
@@ -30,5 +30,5 @@ export function todosIn(folder: string, lab: LabOutline, handout = ''): LocatedT
   };
   return editableFilesIn(folder, lab)
     .flatMap((file) => todosInText(readText(join(folder, file))).map((todo) => ({ file, ...todo })))
-    .sort((a, b) => rankOf(a) - rankOf(b) || mentionOf(a) - mentionOf(b));
+    .sort((a, b) => rankOf(a) - rankOf(b) || handoutPositionOf(a) - handoutPositionOf(b));
 }

@@ -1,5 +1,5 @@
 /**
- * What the application needs to know about a student's work, and may do with it. `lab open`
+ * The interface through which the web application reads and changes a student's work. `lab open`
  * implements this with a local server, and the static site with a Web Worker and the browser's
  * storage. Everything that does not depend on the student is content: see `course.ts`.
  */
@@ -117,7 +117,7 @@ export interface LiveCluster {
     readonly figures: Readonly<Record<string, string | number>>;
     readonly remarks: readonly string[];
   }[];
-  /** What has become of the clients' writes, in words. */
+  /** A summary of the outcomes of the clients' writes. */
   readonly writes?: string | undefined;
 }
 
@@ -131,7 +131,7 @@ export interface WorkFiles {
   typeErrors(lab: string, name: string): Promise<readonly TypeProblem[]>;
   /** Restores the skeleton. */
   reset(lab: string): Promise<void>;
-  /** Hands all work to the browser, as a folder that `lab test` accepts. */
+  /** Downloads all work, as a folder that `lab test` accepts. */
   download(): Promise<void>;
 }
 

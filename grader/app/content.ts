@@ -33,7 +33,7 @@ const IMAGE = /\.(?:png|jpe?g|gif|webp)$/;
 
 /** Returns the contents of each file, by its path below the root of the application. */
 export async function contentFiles(source: CourseSource): Promise<Map<string, Buffer>> {
-  const content = new Content(source);
+  const content = new ContentBuilder(source);
   for (const lab of source.labs) await content.addLab(lab);
   const pages = [...source.files.keys()].filter((path) => MANUAL_PAGE.test(path)).sort();
   const slugs = source.labs.map(({ slug }) => slug);
@@ -79,7 +79,7 @@ function tracksAmong(slugs: readonly string[]): Promise<TrackSummary[]> {
 }
 
 /** Renders pages, and collects them with all that they link to. */
-class Content {
+class ContentBuilder {
   readonly files = new Map<string, Buffer>();
   readonly searchEntries: SearchEntry[] = [];
   readonly #source: CourseSource;

@@ -1,4 +1,4 @@
-/** The answer of the local server to a test is a stream of these, one line of JSON each. */
+/** The messages that the local server streams during a test, as JSON lines. */
 import type { GradingProgress } from '../grading/options.ts';
 import type { TestOutcome } from './backend.ts';
 

@@ -1,5 +1,5 @@
 /**
- * The addresses of the application. They are fragments, so they work on any static host and below
+ * The routes of the application. They are URL fragments, so they work on any static host and below
  * any path.
  */
 import type { RunChoice } from './backend.ts';
@@ -62,7 +62,7 @@ export function hrefOf(route: Route): string {
   }
 }
 
-/** Undefined if the fragment is no address of a page. */
+/** Undefined if the fragment matches no route. */
 export function routeOf(fragment: string): Route | undefined {
   const [path = '', search] = fragment.replace(/^#\/?/, '').split('?');
   const query = new URLSearchParams(search);

@@ -1,6 +1,6 @@
 /**
- * Steering as the application sees it. `lab open` provides it through its server, and the static
- * site through its Web Worker. Both answer a step with {@link playForPage}.
+ * The backend interface of the steering page. `lab open` provides it through its server, and the
+ * static site through its Web Worker. Both answer a step with {@link playForPage}.
  */
 import { printableRun } from '../grading/replay-run.ts';
 import type { SimulatedLab } from '../lab/lab.ts';

@@ -19,7 +19,7 @@ export type JobOutcome<Result> =
   /** The same, at a limit of memory or CPU time that also fails a submission. */
   | { readonly type: 'runaway'; readonly ruleId: string; readonly why: string };
 
-function outcomeOfLoss(cause: string): JobOutcome<never> {
+function outcomeOfWorkerExit(cause: string): JobOutcome<never> {
   if (cause === OUT_OF_MEMORY) {
     const why = `it needed more than ${BULK_MEMORY_MB_MAX} MB`;
     return { type: 'runaway', ruleId: runaways.OUT_OF_MEMORY.ruleId, why };
@@ -54,7 +54,7 @@ export async function runInPool<Item, Job extends object, Result>(
     const run: RunJob<Job, Result> = async (job) => {
       const outcome = await worker.run(job);
       if (outcome.type === 'error') throw new Error(outcome.stack);
-      return outcome.type === 'result' ? outcome : outcomeOfLoss(outcome.cause);
+      return outcome.type === 'result' ? outcome : outcomeOfWorkerExit(outcome.cause);
     };
     try {
       for (const item of queue) await work(item, run);

@@ -63,14 +63,14 @@ test('a program that fills the memory fails, and costs no other task', {
   tags: ['long'],
 }, async () => {
   const replace = 'const all = []; for (;;) all.push(new Uint8Array(1e8).fill(1));';
-  const greedy = {
+  const memoryHog = {
     ...task,
     edit: [{ file: 'server.ts', find: '', replace: `${replace} export default class {}` }],
   };
   const failures = new Map<object, unknown>();
-  await runTasks([greedy, task], (done, [cell]) => failures.set(done, cell?.failures));
+  await runTasks([memoryHog, task], (done, [cell]) => failures.set(done, cell?.failures));
   expect(failures.get(task)).toEqual([]);
-  expect(failures.get(greedy)).toMatchObject([{ verdict: 'failed', ruleId: 'out-of-memory' }]);
+  expect(failures.get(memoryHog)).toMatchObject([{ verdict: 'failed', ruleId: 'out-of-memory' }]);
 });
 
 test('a loop of rejected promises, which outlasts the timeout of V8, fails', {

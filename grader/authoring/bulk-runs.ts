@@ -8,7 +8,7 @@ import { asSimulated, findScenario } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { solutionFolder } from '../os/paths.ts';
-import type { Announce } from '../os/worker-process.ts';
+import type { SetCpuBudget } from '../os/worker-process.ts';
 import { openSession } from '../runners/simulation/open.ts';
 import { type RunJob, runInPool } from './bulk-pool.ts';
 
@@ -41,7 +41,7 @@ export interface BulkTask {
 }
 
 /** Runs a task in this process. @throws {Error} when the edited solution does not build */
-export async function runTask(task: BulkTask, onRun?: Announce): Promise<ScenarioOutcome[]> {
+export async function runTask(task: BulkTask, onRun?: SetCpuBudget): Promise<ScenarioOutcome[]> {
   const { lab: slug, edit, scenarios, stopAtFailure } = task;
   const lab = asSimulated(await loadLab(slug));
   const session = await openSession(lab, solutionFolder(slug), { edits: edit, onRun });

@@ -35,7 +35,7 @@ export interface LabCheckOptions {
   /** The number of seeds per scenario that the solution must pass, to detect flakiness. */
   readonly seeds: number;
   readonly onProgress?: (runs: { done: number; total: number }) => void;
-  readonly onRequirement?: (claim: Requirement) => void;
+  readonly onRequirement?: (requirement: Requirement) => void;
 }
 
 /** A requirement on a lab, with the problems that violate it. */
@@ -125,7 +125,9 @@ const HUNTS_CHECK: readonly [string, Check] = ['no hunt fails the solution', che
 
 const VARIANTS_CHECK: readonly [string, Check] = ['no correct variant fails', checkVariantsPass];
 
-/** Hunts are long, and variants many, so they get this many times fewer seeds than scenarios. */
+/**
+ * Hunts are long and there are many variants, so their seed counts are divided by these factors.
+ */
 const SEED_DIVISOR = { hunts: 4, variants: 20 };
 
 const ENVELOPE_CHECK: readonly [string, Check] = [

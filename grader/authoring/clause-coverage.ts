@@ -24,7 +24,7 @@ export function clauseProblemsOf(lab: Lab, kills: readonly Kill[]): string[] {
   const { clauses } = lab;
   if (clauses === undefined) return [];
   const rules = clauses.flatMap(rulesOf);
-  const unpromised = kills.filter(
+  const killsWithoutClause = kills.filter(
     ({ finding }) => !isBuiltIn(finding) && !rules.includes(finding.ruleId),
   );
   return [
@@ -33,7 +33,7 @@ export function clauseProblemsOf(lab: Lab, kills: readonly Kill[]): string[] {
       (rule) => `the rule ${rule} is in two clauses: give each its own, so that each is proved`,
     ),
     ...clauses.flatMap((clause) => problemOf(clause, kills) ?? []),
-    ...[...new Map(unpromised.map((kill) => [kill.finding.ruleId, kill.mutant]))].map(
+    ...[...new Map(killsWithoutClause.map((kill) => [kill.finding.ruleId, kill.mutant]))].map(
       ([rule, mutant]) =>
         `${mutant} fails the rule ${rule}, which the handout does not state: add it to a clause`,
     ),

@@ -1,6 +1,6 @@
 /**
- * A copy of the course records what it was made of, so that a later export can add a lab to it and
- * still tell which files the instructor has edited there.
+ * The record of an exported course: its labs and file hashes. With it, a later export can add a lab
+ * to it and still tell which files the instructor has edited there.
  */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { type Files, readSources } from './export-sources.ts';
 
 export const RECORD_FILE = '.faultlab-export.json';
 
-/** An update removes recorded files, so a name must not lead out of the copy. */
+/** An update removes recorded files, so a path must not escape the export's folder. */
 const relativeName = z.string().regex(/^(?!\/)(?!(.*\/)?\.\.(\/|$))[^\\:]+$/);
 
 const recordSchema = z.object({

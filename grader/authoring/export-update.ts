@@ -8,7 +8,7 @@ import { makeFolders } from '../os/files.ts';
 import { type ExportRecord, hashOf } from './export-record.ts';
 import { type Files, withLf } from './export-sources.ts';
 
-export interface Update {
+export interface UpdatePlan {
   readonly written: readonly string[];
   readonly removed: readonly string[];
   /** Files that were edited or removed in the copy, and have not changed in the course. */
@@ -18,8 +18,12 @@ export interface Update {
 }
 
 /** Compares the copy in `folder` with its last export and with the new one, as a merge does. */
-export function planUpdate(folder: string, exported: ExportRecord['files'], files: Files): Update {
-  const update: Record<keyof Update, string[]> = {
+export function planUpdate(
+  folder: string,
+  exported: ExportRecord['files'],
+  files: Files,
+): UpdatePlan {
+  const update: Record<keyof UpdatePlan, string[]> = {
     written: [],
     removed: [],
     kept: [],
@@ -47,7 +51,7 @@ export interface UpdateTarget {
   readonly backupFolder: string;
 }
 
-export function applyUpdate(update: Update, files: Files, target: UpdateTarget): void {
+export function applyUpdate(update: UpdatePlan, files: Files, target: UpdateTarget): void {
   const { folder, backupFolder } = target;
   for (const name of update.overwritten) cpSync(join(folder, name), join(backupFolder, name));
   for (const name of update.removed) rmSync(join(folder, name));

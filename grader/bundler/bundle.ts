@@ -51,7 +51,7 @@ export async function bundle(
 
 /** The source exceeds what a compiler can handle. The message completes "this file …". */
 export class CompilerLimitError extends Error {
-  override readonly name = 'TooMuch';
+  override readonly name = 'CompilerLimitError';
 }
 
 /** Finds syntax errors that esbuild accepts but V8 rejects, mostly in regular expressions. */

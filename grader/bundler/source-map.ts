@@ -14,7 +14,7 @@ export interface Mapping {
 }
 
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
-const CONTINUES = 32;
+const CONTINUATION_BIT = 32;
 const ORIGIN: Mapping = { line: 0, column: 0, source: 0, sourceLine: 0, sourceColumn: 0 };
 
 /** Returns the mappings in the order of the generated code, without their names. */
@@ -24,7 +24,7 @@ export function decodeMappings(text: string): Mapping[] {
   for (const [line, segments] of text.split(';').entries()) {
     let column = 0;
     for (const segment of segments.split(',')) {
-      const [byColumn = 0, bySource, byLine = 0, bySourceColumn = 0] = decodeNumbers(segment);
+      const [byColumn = 0, bySource, byLine = 0, bySourceColumn = 0] = decodeVlq(segment);
       column += byColumn;
       if (bySource === undefined) continue;
       source += bySource;
@@ -47,7 +47,7 @@ export function encodeMappings(mappings: readonly Mapping[]): string {
       mapping.sourceColumn - last.sourceColumn,
     ];
     const separator = newLines === 0 && i > 0 ? ',' : ';'.repeat(newLines);
-    return separator + differences.map(encodeNumber).join('');
+    return separator + differences.map(encodeVlq).join('');
   });
   return segments.join('');
 }
@@ -68,23 +68,24 @@ export function mappingAt(
 }
 
 /** A number has five bits in each digit, lowest first. Its lowest bit is the sign. */
-function decodeNumbers(segment: string): number[] {
+function decodeVlq(segment: string): number[] {
   const numbers: number[] = [];
   let [bits, shift] = [0, 0];
   for (const character of segment) {
     const digit = BASE64.indexOf(character);
-    bits |= (digit % CONTINUES) << shift;
+    bits |= (digit % CONTINUATION_BIT) << shift;
     shift += 5;
-    if (digit >= CONTINUES) continue;
+    if (digit >= CONTINUATION_BIT) continue;
     numbers.push(bits & 1 ? -(bits >>> 1) : bits >>> 1);
     [bits, shift] = [0, 0];
   }
   return numbers;
 }
 
-function encodeNumber(value: number): string {
+function encodeVlq(value: number): string {
   let bits = 2 * Math.abs(value) + (value < 0 ? 1 : 0);
   let text = '';
-  for (; bits >= CONTINUES; bits >>>= 5) text += BASE64[CONTINUES + (bits % CONTINUES)];
+  for (; bits >= CONTINUATION_BIT; bits >>>= 5)
+    text += BASE64[CONTINUATION_BIT + (bits % CONTINUATION_BIT)];
   return text + BASE64[bits];
 }

@@ -100,9 +100,15 @@ function insertionsFor(
   return [{ ...at, text: `${step};` }];
 }
 
-const NOWHERE: Position = { line: 1, column: 0 };
-const startOf = ({ loc, start }: AnyNode): Point => ({ ...(loc?.start ?? NOWHERE), offset: start });
-const endOf = ({ loc, end }: AnyNode): Point => ({ ...(loc?.end ?? NOWHERE), offset: end });
+const DEFAULT_POSITION: Position = { line: 1, column: 0 };
+const startOf = ({ loc, start }: AnyNode): Point => ({
+  ...(loc?.start ?? DEFAULT_POSITION),
+  offset: start,
+});
+const endOf = ({ loc, end }: AnyNode): Point => ({
+  ...(loc?.end ?? DEFAULT_POSITION),
+  offset: end,
+});
 
 const frameOf = ({ line, column }: Position) => `${BUNDLE_NAME}:${line}:${column + 1}`;
 
@@ -118,7 +124,7 @@ function columnMover(insertions: readonly Insertion[]): (position: Position) => 
 }
 
 function syntaxProblemOf(error: unknown, bundle: Code): BuildProblem {
-  const { message, loc = NOWHERE } = error as Error & { loc?: Position };
+  const { message, loc = DEFAULT_POSITION } = error as Error & { loc?: Position };
   const where = makeLocator(bundle)(frameOf(loc));
   const text = message.replace(/ \(\d+:\d+\)$/, '');
   return where

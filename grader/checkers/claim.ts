@@ -1,4 +1,6 @@
-/** What can be claimed about a history, and the validation of a claim. */
+/**
+ * Defines and validates a claim: the model and consistency level that a history is checked against.
+ */
 import type { ModelDefinition, NondeterministicModel } from './define-model.ts';
 import type { BankOptions } from './invariants/bank.ts';
 import type { JudgeOptions } from './judgement.ts';

@@ -1,5 +1,5 @@
 /**
- * Completes a model that a user has written, and guards it. The search relies on `step` being pure
+ * Adds defaults and runtime checks to a user-defined model. The search relies on `step` being pure
  * and on `undefined` meaning "illegal". A model that breaks either would silently get wrong
  * verdicts, so it gets an error instead.
  */

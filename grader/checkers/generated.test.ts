@@ -1,6 +1,4 @@
-/**
- * From the text of a file to the verdict and its explanation, on written and generated histories.
- */
+/** Tests parsing, checking and explaining end to end, on fixed and generated histories. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { appends, faultyHistory, WORKLOADS } from '../testing/histories/faulty.ts';

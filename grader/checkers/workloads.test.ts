@@ -4,7 +4,7 @@ import {
   counterStore,
   database,
   kvStore,
-  type Load,
+  type LoadSpec,
   queueStore,
   runStore,
   type Store,
@@ -16,7 +16,7 @@ import { judgeRequest } from './judge.ts';
 
 const judge = (text: string, claim: Claim) =>
   judgeRequest(requestOfFile(readHistory(text), claim, { isEtcdLog: false }));
-const run = (store: Store, load: Load) => [...runStore(store, load)].join('');
+const run = (store: Store, load: LoadSpec) => [...runStore(store, load)].join('');
 
 /** Operations of one more client, as `f value → result`. */
 const after = (...operations: string[]) =>

@@ -11,7 +11,7 @@ import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
 import type { Delivery } from './delivery.ts';
-import { methodsFor, type NodeRules } from './node-rules.ts';
+import { type LabNodeConfig, methodsFor } from './node-config.ts';
 import type { SimProcess } from './process.ts';
 import type { ProcessEnvironment, RpcCall } from './process-environment.ts';
 import type { Recorder } from './recorder.ts';
@@ -23,7 +23,7 @@ export interface ClusterEnvironmentOptions {
   readonly hooks: RunHooks;
   readonly delivery: Delivery;
   readonly names: readonly NodeId[];
-  readonly lab: NodeRules;
+  readonly lab: LabNodeConfig;
   readonly keepsStacks: boolean;
   /** Maps a stack trace from a realm to a source location: `raft.ts:41:7`. */
   readonly locate: (stack: string) => string | undefined;

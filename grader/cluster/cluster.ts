@@ -27,7 +27,7 @@ import { judgeLinearizable } from './history-failure.ts';
 import type { ChartSeries, Cluster, CpuUse, Invariant, RequestOutcome } from './interface.ts';
 import { ClusterInvariantContext } from './invariant-context.ts';
 import { ManualControl } from './manual-control.ts';
-import type { NodeRules } from './node-rules.ts';
+import type { LabNodeConfig } from './node-config.ts';
 import { SimProcess } from './process.ts';
 import type { CrashPoint } from './process-environment.ts';
 import { Recorder } from './recorder.ts';
@@ -50,7 +50,7 @@ export interface ClusterOptions {
   /** The ids in `names`, keyed by position. */
   readonly ids: NodeIds;
   readonly realms: readonly NodeRealm[];
-  readonly lab: NodeRules;
+  readonly lab: LabNodeConfig;
   readonly invariants: readonly Invariant[];
   readonly keepTrace: boolean;
   /** Records in the trace the call stack of each send. */
@@ -316,7 +316,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   note(text: string): void {
-    this.#recorder.announce({ kind: 'note', words: text });
+    this.#recorder.recordClusterEvent({ kind: 'note', words: text });
   }
 
   expectLinearizable<State, Input, Output>(
@@ -334,7 +334,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   markChart(text: string): void {
-    this.#recorder.announce({ kind: 'note', words: text, tells: true });
+    this.#recorder.recordClusterEvent({ kind: 'note', words: text, tells: true });
     this.#chart?.mark(text);
   }
 

@@ -28,12 +28,12 @@ export interface Contract {
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type AnyContract = any;
 
-/** One member of a contract, or `Otherwise` if the contract omits it. */
-type Member<C, Name extends keyof Contract, Otherwise> = unknown extends C
-  ? Otherwise
+/** One member of a contract, or `Fallback` if the contract omits it. */
+type Member<C, Name extends keyof Contract, Fallback> = unknown extends C
+  ? Fallback
   : C extends { readonly [N in Name]: infer Type }
     ? Type
-    : Otherwise;
+    : Fallback;
 
 type Methods<C> = Member<C, 'methods', Record<string, (...args: unknown[]) => unknown>>;
 

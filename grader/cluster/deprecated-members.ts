@@ -35,4 +35,8 @@ export abstract class DeprecatedMembers extends FaultMethods implements Deprecat
   mark(text: string): void {
     this.markChart(text);
   }
+
+  mend(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void {
+    this.healLink(from, to);
+  }
 }

@@ -20,4 +20,6 @@ export interface DeprecatedClusterMembers {
   tell(line: string): void;
   /** @deprecated Use `markChart`. */
   mark(text: string): void;
+  /** @deprecated Use `healLink`. */
+  mend(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void;
 }

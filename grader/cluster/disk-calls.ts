@@ -1,5 +1,6 @@
 /**
- * Runs the disk operations of one process, from call to completion. A crash may come in between.
+ * Runs the disk operations of one process, from call to completion. The process may crash in
+ * between.
  */
 
 import type { NodeRealm } from '../realm/realm.ts';

@@ -51,7 +51,7 @@ export abstract class FaultMethods {
     this.inject('cut', { from, to });
   }
 
-  mend(from: NodeGroup, to: NodeGroup): void {
+  healLink(from: NodeGroup, to: NodeGroup): void {
     this.inject('mend', { from, to });
   }
 

@@ -51,7 +51,10 @@ export interface FaultTarget {
 
 /** The target of a fault, and a function with which it describes itself in the trace. */
 interface FaultContext extends FaultTarget {
-  readonly announce: (text: string, details?: Partial<Pick<TraceEvent, 'cuts' | 'clock'>>) => void;
+  readonly recordFault: (
+    text: string,
+    details?: Partial<Pick<TraceEvent, 'cuts' | 'clock'>>,
+  ) => void;
 }
 
 interface Fault<K extends Schemas> {
@@ -83,10 +86,10 @@ const FAULTS = {
   restart: fault({ node }, ({ bootedProcess }, args) => bootedProcess(args.node).boot()),
   crashAt: fault(
     { node, boundary, after: number(1), method: optional(string) },
-    ({ process, announce }, args) => {
+    ({ process, recordFault }, args) => {
       const { after: remaining, method } = args;
       process(args.node).crashPoint = { boundary: args.boundary, remaining, method };
-      announce(`${args.node} will crash at its ${args.boundary} number ${remaining} from now`);
+      recordFault(`${args.node} will crash at its ${args.boundary} number ${remaining} from now`);
     },
   ),
   onCrash: fault(
@@ -96,10 +99,10 @@ const FAULTS = {
     },
   ),
   /** Replaces the disk with an empty one, as when a machine is replaced. */
-  wipe: fault({ node }, ({ bootedProcess, recorder, announce }, args) => {
+  wipe: fault({ node }, ({ bootedProcess, recorder, recordFault }, args) => {
     bootedProcess(args.node).wipe();
     recorder.countFault('wipe');
-    announce(`${args.node} gets an empty disk`);
+    recordFault(`${args.node} gets an empty disk`);
   }),
   pause: fault({ node }, ({ bootedProcess, recorder }, args) => {
     recorder.countFault('pause');
@@ -120,7 +123,7 @@ const FAULTS = {
       }
     target.recorder.countFault('partition');
     const sides = groups.map((group) => `{${group.join(',')}}`).join(' | ');
-    announceLinks(target, `partition ${sides === '' ? 'of every node from all others' : sides}`);
+    recordLinkChange(target, `partition ${sides === '' ? 'of every node from all others' : sides}`);
   }),
   isolate: fault({ node }, (target, args) => {
     const { index } = target.process(args.node);
@@ -130,110 +133,110 @@ const FAULTS = {
       target.network.setCut(other.index, index, true);
     }
     target.recorder.countFault('isolate');
-    announceLinks(target, `isolate ${args.node}`);
+    recordLinkChange(target, `isolate ${args.node}`);
   }),
   cut: fault({ from: nodes, to: nodes }, (target, { from, to }) => {
     setCut(target, [from, to], true);
     target.recorder.countFault('cut');
-    announceLinks(target, `cut ${describeGroup(from)} → ${describeGroup(to)}`);
+    recordLinkChange(target, `cut ${describeGroup(from)} → ${describeGroup(to)}`);
   }),
   mend: fault({ from: nodes, to: nodes }, (target, { from, to }) => {
     setCut(target, [from, to], false);
-    announceLinks(target, `mend ${describeGroup(from)} → ${describeGroup(to)}`);
+    recordLinkChange(target, `mend ${describeGroup(from)} → ${describeGroup(to)}`);
   }),
   heal: fault({}, (target) => {
     target.network.healAll();
-    announceLinks(target, 'heal the network');
+    recordLinkChange(target, 'heal the network');
   }),
   network: fault(
     { profile: networkProfile, link: optional(objectOf({ from: node, to: node })) },
-    ({ process, network, announce }, { profile, link }) => {
+    ({ process, network, recordFault }, { profile, link }) => {
       const indexes = link && { from: process(link.from).index, to: process(link.to).index };
       network.profile(profile, indexes);
       const where = link ? `${link.from} → ${link.to}` : 'all links';
-      announce(`${where}: ${describeProfile(profile)}`);
+      recordFault(`${where}: ${describeProfile(profile)}`);
     },
   ),
   reorder: fault(
     { messages: number(1), picks: optional(listOf(number(0))) },
-    ({ reorder, announce }, { messages, picks = [] }) => {
+    ({ reorder, recordFault }, { messages, picks = [] }) => {
       reorder(messages, picks);
       const order = picks.some((pick) => pick > 0) ? `: ${picks.join(' ')}, then` : ',';
-      announce(`${messages} messages arrive one at a time${order} the oldest first`);
+      recordFault(`${messages} messages arrive one at a time${order} the oldest first`);
     },
   ),
 
   disk: fault(
     { node, profile: partialOf({ writeMs: ms, fsyncMs: ms }) },
-    ({ process, announce }, args) => {
+    ({ process, recordFault }, args) => {
       const { diskQueue } = process(args.node);
       diskQueue.profile = { ...diskQueue.profile, ...args.profile };
-      announce(`disk of ${args.node}: ${describeProfile(args.profile)}`);
+      recordFault(`disk of ${args.node}: ${describeProfile(args.profile)}`);
     },
   ),
-  failNextFsync: fault({ node }, ({ process, announce }, args) => {
+  failNextFsync: fault({ node }, ({ process, recordFault }, args) => {
     process(args.node).disk.failNextFsync = true;
-    announce(`the next fsync of ${args.node} will fail`);
+    recordFault(`the next fsync of ${args.node} will fail`);
   }),
-  failFsyncs: fault({ node, forMs: ms }, ({ process, announce, simulation }, args) => {
+  failFsyncs: fault({ node, forMs: ms }, ({ process, recordFault, simulation }, args) => {
     const { disk } = process(args.node);
     disk.failsFsyncs = true;
-    announce(`the fsyncs of ${args.node} fail for ${args.forMs} ms`);
+    recordFault(`the fsyncs of ${args.node} fail for ${args.forMs} ms`);
     simulation.schedule(args.forMs * 1000, () => {
       disk.failsFsyncs = false;
     });
   }),
-  limitDisk: fault({ node, sizeBytes: number(0) }, ({ process, announce }, args) => {
+  limitDisk: fault({ node, sizeBytes: number(0) }, ({ process, recordFault }, args) => {
     process(args.node).disk.limitBytes = args.sizeBytes;
-    announce(`the disk of ${args.node} holds at most ${args.sizeBytes} B`);
+    recordFault(`the disk of ${args.node} holds at most ${args.sizeBytes} B`);
   }),
   flipBit: fault(
     { node, atByte: number(0), bit: number(0, 7) },
-    ({ process, recorder, announce }, args) => {
+    ({ process, recorder, recordFault }, args) => {
       const where = process(args.node).disk.flipBit(args.atByte, args.bit);
       if (where === undefined) return;
       recorder.countFault('rot');
-      announce(`${where} on ${args.node} rots`);
+      recordFault(`${where} on ${args.node} rots`);
     },
   ),
 
-  jumpClock: fault({ node, ms: anyNumber }, ({ process, recorder, announce }, args) => {
+  jumpClock: fault({ node, ms: anyNumber }, ({ process, recorder, recordFault }, args) => {
     process(args.node).clock.jump(args.ms);
     recorder.countFault('clock');
     const jumpMs = Number(args.ms.toFixed(3));
-    announce(`the wall clock of ${args.node} jumps by ${jumpMs} ms`, {
+    recordFault(`the wall clock of ${args.node} jumps by ${jumpMs} ms`, {
       clock: { node: args.node, jumpMs: args.ms },
     });
   }),
   clockRate: fault({ node, rate: number(0.01, 100) }, (target, { node, rate }) => {
-    const { recorder, announce } = target;
+    const { recorder, recordFault } = target;
     const { clock, timeline } = target.process(node);
     clock.setRate(rate, timeline.nowUs);
     recorder.countFault('clock');
     const speed = rate === 1 ? 'normal' : `${rate} ×`;
-    announce(`the clocks of ${node} run at ${speed} speed`, { clock: { node, rate } });
+    recordFault(`the clocks of ${node} run at ${speed} speed`, { clock: { node, rate } });
   }),
   cpu: fault(
     { node, workers: optional(number(1)), speed: optional(number(0.001, 100)) },
     (target, { node, workers, speed }) => {
-      const { announce, simulation } = target;
+      const { recordFault, simulation } = target;
       target.process(node).cpu.resize({
         ...(workers === undefined ? {} : { workers }),
         ...(speed === undefined ? {} : { speed }),
       });
       if (workers !== undefined && simulation.nowUs > 0)
-        announce(`${node} now has ${workers} CPU${workers === 1 ? '' : 's'}`);
-      if (speed !== undefined) announce(`the CPU of ${node} runs at ${speed} × speed`);
+        recordFault(`${node} now has ${workers} CPU${workers === 1 ? '' : 's'}`);
+      if (speed !== undefined) recordFault(`the CPU of ${node} runs at ${speed} × speed`);
     },
   ),
 
   /** Keeps a node down at the start. `restart` lets it join. */
-  absent: fault({ node }, ({ process, announce }, args) => {
+  absent: fault({ node }, ({ process, recordFault }, args) => {
     const absentProcess = process(args.node);
     if (absentProcess.incarnation > 0)
       throw new Error(`absent: ${absentProcess.id} has been there; say so before time passes`);
     absentProcess.isAbsent = true;
-    announce(`${absentProcess.id} is not there yet`);
+    recordFault(`${absentProcess.id} is not there yet`);
   }),
   /** Used by shrinking: the node never boots. */
   off: fault({ node }, ({ process, recorder }, args) => {
@@ -282,14 +285,14 @@ export function inject(
   const fault = FAULTS[name as SimFaultName] as unknown as Fault<Schemas>;
   const problem = argumentProblemOf(name, fault.schemas, args);
   if (problem !== undefined) throw new Error(problem);
-  const announce: FaultContext['announce'] = (text, details) =>
-    target.recorder.announce({
+  const recordFault: FaultContext['recordFault'] = (text, details) =>
+    target.recorder.recordClusterEvent({
       kind: 'fault',
       fault: { do: name, ...args },
       words: text,
       ...details,
     });
-  fault.inject({ ...target, announce }, args as InferArguments<Schemas>);
+  fault.inject({ ...target, recordFault }, args as InferArguments<Schemas>);
 }
 
 function setCut(
@@ -302,8 +305,8 @@ function setCut(
 }
 
 /** Announces a change of connectivity. A trace also gets the list of all links that are now cut. */
-function announceLinks(
-  { processes, network, recorder, announce }: FaultContext,
+function recordLinkChange(
+  { processes, network, recorder, recordFault }: FaultContext,
   text: string,
 ): void {
   const cuts = () =>
@@ -312,5 +315,5 @@ function announceLinks(
         .filter((to) => network.isCut(from.index, to.index))
         .map((to) => `${from.id}>${to.id}`),
     );
-  announce(text, recorder.trace.isRecording ? { cuts: cuts() } : {});
+  recordFault(text, recorder.trace.isRecording ? { cuts: cuts() } : {});
 }

@@ -223,7 +223,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
    */
   cut(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void;
   /** Restores the links from `from` to `to`, in that direction only. */
-  mend(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void;
+  healLink(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void;
   /** Restores all links. Latency and loss rates stay as they are. */
   heal(): void;
   /** Changes latency, loss and duplication from now on, for all links or for one. */

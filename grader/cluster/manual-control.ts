@@ -1,7 +1,7 @@
 /**
- * The controls with which a cluster is steered: messages wait until they are taken, and the clocks
- * of a node can stand still. A stopped node follows a timeline of its own, which advances only on
- * request. What may be done with these controls is decided in `steering/`.
+ * Manual control of a cluster, for `lab steer`: messages are held until they are released, and the
+ * clocks of a node can be stopped. A stopped node follows a timeline of its own, which advances
+ * only on request. What may be done with these controls is decided in `steering/`.
  */
 import type { NodeId } from '../node.ts';
 import type { WireMessage } from '../sim/network.ts';
@@ -20,7 +20,7 @@ export class ManualControl {
 
   constructor(cluster: ClusterParts) {
     this.#cluster = cluster;
-    // Messages that are in flight when steering begins must have been copied for it when sent.
+    // Steering needs a copy of each message in flight, and copies are made only at send time.
     this.intercept(undefined);
   }
 

@@ -18,7 +18,10 @@ export interface RpcCall<Process> {
   readonly method: string;
   /** The event at which the call times out. */
   timeout: SimEvent | undefined;
-  /** A copy of the arguments for invariants, filters and the trace; undefined if there are none. */
+  /**
+   * A copy of the arguments for invariants, filters and the trace; undefined if nothing observes
+   * them.
+   */
   args: unknown;
 }
 

@@ -84,7 +84,7 @@ export class Recorder {
   }
 
   /** Records a cluster-wide event, which is hashed by its description. */
-  announce(event: HashedEvent & { readonly kind: 'fault' | 'note' }): void {
+  recordClusterEvent(event: HashedEvent & { readonly kind: 'fault' | 'note' }): void {
     this.record(event, undefined, hashOf(event.words));
   }
 

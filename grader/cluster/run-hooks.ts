@@ -9,7 +9,7 @@ import type { Finding } from '../results/report.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Invariant, InvariantContext } from './interface.ts';
 
-/** Thrown to end a run early. Without a finding, nothing is held against the submission. */
+/** Thrown to end a run early. Without a finding, the submission does not fail. */
 export class RunEnded extends Error {
   override readonly name = 'RunEnded';
   readonly finding: Finding | undefined;

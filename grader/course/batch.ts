@@ -13,14 +13,14 @@ import { ISOLATIONS } from '../os/isolation.ts';
 import { withNotes } from '../report/formats/format.ts';
 
 import { type SubmissionCopy, withSubmissionCopy } from '../submission/copy.ts';
+import type { InvalidSubmission } from '../submission/errors.ts';
 import type { Submission } from '../submission/find.ts';
-import type { InvalidSubmission } from '../submission/mistakes.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
 import { keepGradedFiles } from './graded-files.ts';
 import { hasUndecided } from './marks.ts';
 import {
-  type Conditions,
   type FailureCause,
+  type GradingInputs,
   keyOf,
   LEFT_OUT_MAX,
   NO_LAB,
@@ -60,7 +60,7 @@ export interface BatchOptions {
   readonly out: string;
   readonly seeds: GradeOptions['seeds'];
   /** The conditions that the results depend on, besides the files. */
-  readonly conditions: Pick<Conditions, 'grader' | 'seeds'>;
+  readonly conditions: Pick<GradingInputs, 'grader' | 'seeds'>;
   readonly redo: RegradeOptions;
   readonly isolation: NonNullable<GradeOptions['isolation']>;
   /** How many submissions are graded in parallel. @default one per core */
@@ -99,7 +99,7 @@ const graderFaultOf = ({ message }: Error): GradingFailure => ({
 });
 
 type Outcome = Pick<ResultLine, 'lab' | 'trouble' | 'cause' | 'report' | 'leftOut'> & {
-  readonly conditions?: Conditions;
+  readonly conditions?: GradingInputs;
   readonly isReused?: boolean;
 };
 
@@ -157,7 +157,7 @@ class Batch {
     const { seeds, isolation } = this.#options;
     // A grading leaves a listener on its signal, and Node warns of a leak from the eleventh on.
     const signal = this.#options.signal && AbortSignal.any([this.#options.signal]);
-    const conditions: Conditions = {
+    const conditions: GradingInputs = {
       ...this.#conditionsFor(copy.hash),
       ...(references.length > 0 ? { references: references.toSorted() } : {}),
     };
@@ -170,17 +170,17 @@ class Batch {
     return { conditions, report: await grade({ ...request, seeds, isolation, signal }) };
   }
 
-  #conditionsFor(files: string): Conditions {
+  #conditionsFor(files: string): GradingInputs {
     return { files, ...this.#options.conditions, isolation: this.#options.isolation };
   }
 
-  #canReuse({ student, report, conditions: old }: ResultLine, now: Conditions): boolean {
+  #canReuse({ student, report, conditions: old }: ResultLine, now: GradingInputs): boolean {
     const { redo } = this.#options;
     if (report === undefined || redo.students.includes(student)) return false;
     if (redo.failed && report.earned < report.points) return false;
     if (redo.undecided && hasUndecided(report)) return false;
     // A result from a stricter isolation level is valid under this one.
-    const levelOf = ({ isolation = 'home' }: Conditions) => ISOLATIONS.indexOf(isolation);
+    const levelOf = ({ isolation = 'home' }: GradingInputs) => ISOLATIONS.indexOf(isolation);
     return (
       levelOf(old) >= levelOf(now) && isDeepStrictEqual({ ...old, isolation: now.isolation }, now)
     );

@@ -1,6 +1,7 @@
 /**
- * The page of a class, for the instructor: who needs attention, the spread of marks, what most
- * students get wrong, and everybody's mark. It has no scripts, and withholds no seed.
+ * Renders the HTML overview of a class, for the instructor: who needs attention, the spread of
+ * marks, what most students get wrong, and everybody's mark. It has no scripts, and withholds no
+ * seed.
  */
 import { createColors } from 'picocolors';
 import { escapeHtml, htmlLine, htmlPage } from '../report/formats/html.ts';
@@ -18,9 +19,9 @@ import {
   type Distribution,
   distributionOf,
   exampleOf,
-  type Failure,
   failuresByRule,
   findingOf,
+  type StudentScenarioResult,
   scenarioStatistics,
   studentsIn,
 } from './statistics.ts';
@@ -135,7 +136,7 @@ function distributionSection(
   { count, mean, median, min, max, bins }: Distribution,
   outOf: number,
 ): string[] {
-  const figures = {
+  const summaryStats = {
     marks: count,
     mean: rounded(mean),
     median: rounded(median),
@@ -149,7 +150,7 @@ function distributionSection(
   });
   return [
     '<dl class="figures">',
-    ...Object.entries(figures).map(
+    ...Object.entries(summaryStats).map(
       ([name, value]) => `<div><dt>${name}</dt><dd>${value}</dd></div>`,
     ),
     '</dl><ol class="histogram" aria-label="Students by mark">',
@@ -163,13 +164,13 @@ interface RankedItem {
   readonly label: string;
   /** How many students could have failed. */
   readonly outOf: number;
-  readonly failures: readonly Failure[];
+  readonly failures: readonly StudentScenarioResult[];
 }
 
 function ranking(
   heading: string,
   items: readonly RankedItem[],
-  runText: (failure: Failure) => string,
+  runText: (failure: StudentScenarioResult) => string,
 ) {
   const rows = items
     .map((item) => ({ ...item, students: studentsIn(item.failures) }))
@@ -191,17 +192,17 @@ function ranking(
 /** The failure as the terminal shows it, with a command that replays it on the student's code. */
 function formatFailure(
   lab: string,
-  { student, scenario }: Failure,
+  { student, scenario }: StudentScenarioResult,
   { out, command }: ClassPageOptions,
 ): string {
   const folder = gradedFolder(out, student.name, lab).replaceAll('\\', '/');
-  const replayArguments = `--submission ${shellWord(folder)}`;
+  const replayArguments = `--submission ${shellQuote(folder)}`;
   const style = { colours: createColors(false), command, replayArguments };
   return sanitize(failureLines(lab, scenario, style).join('\n'));
 }
 
 /** Prefers double quotes, which Windows knows too, unless a shell would expand something in them. */
-function shellWord(text: string): string {
+function shellQuote(text: string): string {
   if (/^[\w./:@+-]+$/.test(text)) return text;
   return /["$`!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
 }

@@ -19,7 +19,7 @@ export type ColumnRole =
   | 'submittedAt'
   | 'extensionDays';
 
-interface ColumnMeaning {
+interface ColumnInfo {
   readonly role: ColumnRole;
   /** Whether the column can distinguish one student from another. */
   readonly identifiesStudent: boolean;
@@ -70,7 +70,7 @@ const NOT_IDENTIFYING: readonly ColumnRole[] = [
   'extensionDays',
 ];
 
-const MEANINGS: ReadonlyMap<string, ColumnMeaning> = new Map(
+const COLUMNS_BY_HEADER: ReadonlyMap<string, ColumnInfo> = new Map(
   (Object.keys(HEADER_NAMES) as ColumnRole[]).flatMap((role) =>
     HEADER_NAMES[role]
       .split(', ')
@@ -92,10 +92,10 @@ export function normalizeHeader(header: string): string {
 /** A gradebook of Gradescope has `Lab 1 - Submission Time` for each assignment. */
 const ASSIGNMENT_TIME = /^(.+) submission time$/;
 
-export function meaningOf(header: string): ColumnMeaning | undefined {
+export function classifyHeader(header: string): ColumnInfo | undefined {
   const normalized = normalizeHeader(header);
   if (ASSIGNMENT_TIME.test(normalized)) return { role: 'submittedAt', identifiesStudent: false };
-  return MEANINGS.get(normalized);
+  return COLUMNS_BY_HEADER.get(normalized);
 }
 
 /** The normalised name of the assignment that a column is about; undefined for a general column. */

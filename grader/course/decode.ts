@@ -14,18 +14,18 @@ export interface DecodedText {
 }
 
 /** The magic numbers of binary formats that people pass instead of a CSV file. */
-const NOT_TEXT: readonly (readonly [start: string, what: string])[] = [
+const BINARY_SIGNATURES: readonly (readonly [start: string, what: string])[] = [
   ['PK\u0003\u0004', 'a workbook (.xlsx, .ods or .numbers)'],
   ['\u00d0\u00cf\u0011\u00e0', 'an old Excel workbook (.xls)'],
   ['%PDF', 'a PDF'],
 ];
-const AS_CSV = 'open it in the spreadsheet and save it as "CSV UTF-8"';
+const SAVE_AS_CSV_ADVICE = 'open it in the spreadsheet and save it as "CSV UTF-8"';
 
 /** @throws {RosterError} if the bytes are not text, or the encoding does not exist */
 export function decode(bytes: Buffer, encoding?: string): DecodedText {
   const start = bytes.toString('latin1', 0, 4);
-  const binary = NOT_TEXT.find(([known]) => start === known);
-  if (binary) throw new RosterError(`it is ${binary[1]}, not a CSV file`, AS_CSV);
+  const binary = BINARY_SIGNATURES.find(([known]) => start === known);
+  if (binary) throw new RosterError(`it is ${binary[1]}, not a CSV file`, SAVE_AS_CSV_ADVICE);
   if (encoding !== undefined && !iconv.encodingExists(encoding)) {
     throw new RosterError(
       `there is no encoding ${JSON.stringify(encoding)}`,
@@ -33,9 +33,10 @@ export function decode(bytes: Buffer, encoding?: string): DecodedText {
     );
   }
   const decoded = encoding ? { encoding, text: iconv.decode(bytes, encoding) } : detect(bytes);
-  if (decoded.text.includes('\0')) throw new RosterError('it is not a text file', AS_CSV);
+  if (decoded.text.includes('\0'))
+    throw new RosterError('it is not a text file', SAVE_AS_CSV_ADVICE);
   if (/^\s*<(!doctype|html|table|\?xml)/i.test(decoded.text)) {
-    throw new RosterError('it is a web page or XML, not a CSV file', AS_CSV);
+    throw new RosterError('it is a web page or XML, not a CSV file', SAVE_AS_CSV_ADVICE);
   }
   return decoded;
 }

@@ -1,6 +1,7 @@
 /**
- * One view of a download, whether it is a folder or still a zip file. Nothing is unpacked here, so
- * a shard unpacks only its own students, and one student's huge file costs the others nothing.
+ * Lists and reads the submissions downloaded from a course platform, from a folder or a zip file.
+ * Nothing is unpacked here, so a shard unpacks only its own students, and one student's huge file
+ * costs the others nothing.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -13,7 +14,10 @@ import { isZip, listZip, readZip, type ZipEntry } from '../submission/zip.ts';
 export interface DownloadItem {
   readonly name: string;
   readonly type: 'file' | 'folder' | 'link';
-  /** The absolute path. Inside a zip file, it continues the path of that file and is only shown. */
+  /**
+   * The absolute path. Inside a zip file, it is appended to the path of that file, for display
+   * only.
+   */
   readonly path: string;
   /** For an item inside a zip file: its entries, with paths relative to the item. */
   readonly inZip?: { readonly file: string; readonly entries: readonly ZipEntry[] };

@@ -1,9 +1,9 @@
 /**
  * Extracts the students from a table: which rows are students, what identifies them, their data.
  */
-import { assignmentOf, type ColumnRole, meaningOf, normalizeHeader } from './columns.ts';
+import { assignmentOf, type ColumnRole, classifyHeader, normalizeHeader } from './columns.ts';
 import { parseTimeCell, type TimeCell } from './deadline.ts';
-import { foldCase, type Id, lettersOf, type StudentKeys } from './keys.ts';
+import { foldCase, lettersOf, type QualifiedId, type StudentKeys } from './keys.ts';
 import type { RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
 import type { Table, TableRow } from './table.ts';
@@ -25,7 +25,7 @@ export interface RosterEntry {
 export interface RosterEntries {
   readonly entries: readonly RosterEntry[];
   /** The rows that are not students. */
-  readonly leftOut: readonly { readonly line: number; readonly why: string }[];
+  readonly skippedRows: readonly { readonly line: number; readonly why: string }[];
   /** The headers of the columns that identify a student. `used` has the other known headers. */
   readonly identifiers: readonly string[];
   readonly used: readonly string[];
@@ -67,12 +67,12 @@ export function checkName(name: string, where: string): void {
 /** @throws {RosterError} */
 export function entriesOf(table: Table, kind?: RosterKind, lab?: string): RosterEntries {
   const columns = new RosterColumns(table.header, kind, lab);
-  const { rows, leftOut } = studentRowsIn(table, columns);
+  const { rows, skippedRows } = studentRowsIn(table, columns);
   const identifiers = identifyingRolesOf(rows, columns);
   const entries = rows.map((row) => entryOf(row, identifiers, columns));
   return {
     entries,
-    leftOut,
+    skippedRows,
     identifiers: identifiers.flatMap((role) => columns.headersOf(role)),
     used: (['dir', 'submittedAt', 'extensionDays'] as const).flatMap((role) =>
       columns.headersOf(role),
@@ -87,7 +87,7 @@ function timeLikeColumnsIn({ header, rows }: Table): string[] {
   return header.filter((name, i) => {
     const cells = rows.flatMap((row) => row.cells[i] || []);
     const areTimes = cells.map(readTime).every((read) => 'time' in read);
-    return meaningOf(name) === undefined && cells.length > 0 && areTimes;
+    return classifyHeader(name) === undefined && cells.length > 0 && areTimes;
   });
 }
 
@@ -106,7 +106,7 @@ class RosterColumns {
     this.githubIndex = header.map(normalizeHeader).indexOf('github username');
     for (const [i, name] of header.entries()) {
       // In some languages, a worksheet calls its participants' column `ID`.
-      const role = name === kind?.participant ? 'identifier' : meaningOf(name)?.role;
+      const role = name === kind?.participant ? 'identifier' : classifyHeader(name)?.role;
       if (role !== undefined) this.#indices.set(role, [...this.#indicesOf(role), i]);
     }
     // In German rosters, `Name` next to `Vorname` means the surname.
@@ -163,18 +163,18 @@ const TOTAL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i
 /** Drops rows that are not students: maximum points, a platform's test student, a final total. */
 function studentRowsIn({ rows }: Table, columns: RosterColumns) {
   const isCanvas = columns.kind?.platform === 'canvas';
-  const leftOut: { line: number; why: string }[] = [];
+  const skippedRows: { line: number; why: string }[] = [];
   const studentRows = rows.filter((row) => {
     const { line, cells } = row;
     const first = cells.find((cell) => cell !== '') ?? '';
     const lacksId = isCanvas && columns.get(row, 'id') === '';
     const isTotal = row === rows.at(-1) && TOTAL.test(first);
     if (lacksId || isTotal || /^points possible$/i.test(first)) {
-      leftOut.push({ line, why: `“${first}” is no student` });
+      skippedRows.push({ line, why: `“${first}” is no student` });
       return false;
     }
     if (isCanvas && /^(Student, Test|Test Student)$/.test(fullNameOf(row, columns))) {
-      leftOut.push({ line, why: 'the test student of Canvas' });
+      skippedRows.push({ line, why: 'the test student of Canvas' });
       return false;
     }
     if (columns.all(row, [...IDENTIFYING_ROLES, 'first', 'last']).length > 0) return true;
@@ -182,10 +182,10 @@ function studentRowsIn({ rows }: Table, columns: RosterColumns) {
       const names = IDENTIFYING_ROLES.flatMap((role) => columns.headersOf(role));
       throw new RosterError(`line ${line} has no name`, `fill in ${names.join(' or ')}`);
     }
-    leftOut.push({ line, why: 'names nobody' });
+    skippedRows.push({ line, why: 'names nobody' });
     return false;
   });
-  return { rows: studentRows, leftOut };
+  return { rows: studentRows, skippedRows };
 }
 
 /**
@@ -277,7 +277,7 @@ function fullNameOf(row: TableRow, columns: RosterColumns): string {
 function studentKeysOf(name: string, row: TableRow, columns: RosterColumns): StudentKeys {
   const get = (role: ColumnRole) => columns.get(row, role);
   const own = columns.all(row, ['student', 'username', 'id', 'sid', 'email', 'identifier']);
-  const platformIds = (kind: 'moodle' | 'canvas' | 'submission', text: string): Id[] => {
+  const platformIds = (kind: 'moodle' | 'canvas' | 'submission', text: string): QualifiedId[] => {
     const number = /\d+$/.exec(text)?.[0];
     return number === undefined ? [] : [`${kind}:${number}`];
   };
@@ -289,10 +289,10 @@ function studentKeysOf(name: string, row: TableRow, columns: RosterColumns): Stu
     // The ids of teams come first, so that all members claim their hand-in by the same one.
     ids: [
       ...platformIds('submission', get('submission')),
-      ...columns.all(row, ['repository']).map((id): Id => `repository:${id}`),
+      ...columns.all(row, ['repository']).map((id): QualifiedId => `repository:${id}`),
       ...(group ? [`group:${group}` as const] : []),
       ...(login ? [`github:${foldCase(login)}` as const] : []),
-      ...own.map((id): Id => `own:${id}`),
+      ...own.map((id): QualifiedId => `own:${id}`),
       ...platformIds('moodle', get('identifier')),
       ...platformIds('canvas', get('id')),
     ],

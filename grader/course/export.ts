@@ -25,7 +25,7 @@ export interface MarksExportOptions {
   /** The headers of the roster. */
   readonly columns: readonly string[];
   readonly marked: readonly MarkedResult[];
-  /** Missing for a part of a class, or if no column for the marks is known. */
+  /** Absent if only part of the class was graded, or if no column for the marks is known. */
   readonly gradebook?: Gradebook | undefined;
   /** How much each student's page shows. */
   readonly detail: Detail;
@@ -56,7 +56,7 @@ export function exportBatch(options: MarksExportOptions) {
   return paths;
 }
 
-/** The sentences that stand beside a mark, for the student and the instructor alike. */
+/** The notes shown beside a mark, for the student and the instructor alike. */
 function notesOn(marked: MarkedResult, gradebook: Gradebook | undefined): string[] {
   const other = gradebook?.otherMarks.get(marked);
   return [

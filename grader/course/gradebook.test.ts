@@ -1,4 +1,4 @@
-/** The file that takes marks back, for each platform, and the page of the class. */
+/** Tests the gradebook export for each platform, and the overview page of a class. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -36,7 +36,7 @@ interface Cell {
   readonly results: readonly MarkedResult[];
   readonly before: string;
   readonly after: string;
-  /** Whether the roster's cell stays although it is not our mark. */
+  /** Whether the roster's value is kept instead of being overwritten with our mark. */
   readonly isKept: boolean;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Groups the items of a download into hand-ins, and reads from their names whose they are:
+ * Groups the items of a download into hand-ins, and parses each owner from the file names:
  *
  *     Canvas            lovelaceada_LATE_101_9001_server-1.ts     user 101, attachment 9001
  *     Moodle            Ada Lovelace_7001_assignsubmission_file   a folder, or a prefix of files
@@ -12,8 +12,8 @@ import { isArchive } from '../submission/zip.ts';
 import type { DownloadItem } from './download.ts';
 import type { GradescopeSubmission } from './gradescope-metadata.ts';
 import { groupBy } from './group-by.ts';
-import { foldCase, type Id, lettersOf, type Platform } from './keys.ts';
-import type { HandIn, LooseFile } from './student.ts';
+import { foldCase, lettersOf, type Platform, type QualifiedId } from './keys.ts';
+import type { HandIn, UploadedFile } from './student.ts';
 
 /** A hand-in with the owner information parsed from its file names. */
 export interface NamedHandIn {
@@ -22,7 +22,7 @@ export interface NamedHandIn {
   readonly handIn: HandIn;
   readonly items: readonly DownloadItem[];
   readonly platform?: Platform;
-  readonly ids: readonly Id[];
+  readonly ids: readonly QualifiedId[];
   readonly aliases: readonly string[];
   readonly isGroup?: boolean;
   readonly platformTime?: string;
@@ -33,7 +33,7 @@ export interface NamedHandIn {
 
 export interface NamingContext {
   /** The ids of all students. Names of groups and repositories are recognised only by them. */
-  readonly rosterIds: ReadonlySet<Id>;
+  readonly rosterIds: ReadonlySet<QualifiedId>;
   readonly gradescope: ReadonlyMap<string, GradescopeSubmission>;
 }
 
@@ -41,10 +41,10 @@ const MOODLE = /^(.+?)_(\d+)_assignsubmission_([a-z]+)(?:_(.*))?$/s;
 const CANVAS = /^(.+?)(_LATE|_late)?_(\d+)_(?:(\d+)_)?(.*)$/s;
 const GRADESCOPE = /^submission_(\d+)$/;
 
-interface NamedItem extends LooseFile, Omit<NamedHandIn, 'name' | 'handIn' | 'items'> {
+interface NamedItem extends UploadedFile, Omit<NamedHandIn, 'name' | 'handIn' | 'items'> {
   /** Equal for all items of one hand-in. */
   readonly owner: string;
-  /** Set for text that was typed into the platform, and is no file of the student's. */
+  /** Set for text that was typed into the platform, rather than uploaded as a file. */
   readonly isComment?: boolean;
 }
 
@@ -58,8 +58,8 @@ function nameItem(
   item: DownloadItem,
   { rosterIds, gradescope }: NamingContext,
 ): NamedItem | undefined {
-  const asGroup = (name: string): Id[] => {
-    const id: Id = `group:${lettersOf(name)}`;
+  const asGroup = (name: string): QualifiedId[] => {
+    const id: QualifiedId = `group:${lettersOf(name)}`;
     return rosterIds.has(id) ? [id] : [];
   };
   const [, person, number, plugin, fileName = ''] = MOODLE.exec(item.name) ?? [];
@@ -99,7 +99,7 @@ function nameItem(
   return {
     ...file,
     platform: 'gradescope',
-    ids: [`submission:${submissionId}`, ...ownIds.map((id): Id => `own:${id}`)],
+    ids: [`submission:${submissionId}`, ...ownIds.map((id): QualifiedId => `own:${id}`)],
     aliases: submitters.map(({ name }) => name),
     isGroup: submitters.length > 1,
     ...(createdAt ? { platformTime: createdAt } : {}),
@@ -142,11 +142,11 @@ function handInsOfOwner(all: readonly NamedItem[]): NamedHandIn[] {
   const [latest] = files.toSorted((a, b) => (b.attachmentId ?? 0) - (a.attachmentId ?? 0));
   const hasCode = files.some(({ name }) => isSource(name) || isArchive(name));
   if (latest === undefined || (folders.length > 0 && !hasCode)) return handIns;
-  const loose = files.map(({ item, name, attachmentId }) => ({ item, name, attachmentId }));
+  const uploads = files.map(({ item, name, attachmentId }) => ({ item, name, attachmentId }));
   const items = files.map(({ item }) => item);
   return [
     ...handIns,
-    named(latest, { name: latest.owner, handIn: { type: 'files', files: loose }, items }),
+    named(latest, { name: latest.owner, handIn: { type: 'files', files: uploads }, items }),
   ];
 }
 
@@ -155,19 +155,19 @@ const stemOf = (fileName: string) => fileName.replace(/(\.tar)?\.\w+$/, '');
 /**
  * Recognises the repositories of GitHub Classroom. Logins contain hyphens too, so `lab-1-mary-ann`
  * may be Ann's by its name alone. But the name of the assignment is the same for all, and a prefix
- * that only extends a more common one is no assignment.
+ * that only extends a more common one is not an assignment name.
  */
-function withClassroomIds(handIns: readonly NamedHandIn[], rosterIds: ReadonlySet<Id>) {
-  const readingsOf = ({ name, platform }: NamedHandIn) =>
+function withClassroomIds(handIns: readonly NamedHandIn[], rosterIds: ReadonlySet<QualifiedId>) {
+  const parsesOf = ({ name, platform }: NamedHandIn) =>
     [...(platform === undefined ? name.matchAll(/-/g) : [])].flatMap(({ index }) => {
       const rest = name.slice(index + 1);
-      const ids: Id[] = [`github:${foldCase(rest)}`, `group:${lettersOf(rest)}`];
+      const ids: QualifiedId[] = [`github:${foldCase(rest)}`, `group:${lettersOf(rest)}`];
       const id = ids.find((candidate) => rosterIds.has(candidate));
       return id === undefined ? [] : { prefix: name.slice(0, index + 1), id };
     });
   const hasGitHubLogins = [...rosterIds].some((id) => id.startsWith('github:'));
-  const readings = hasGitHubLogins ? handIns.flatMap(readingsOf) : [];
-  const byPrefix = [...groupBy(readings, ({ prefix }) => [prefix])];
+  const parses = hasGitHubLogins ? handIns.flatMap(parsesOf) : [];
+  const byPrefix = [...groupBy(parses, ({ prefix }) => [prefix])];
   const assignments = byPrefix.filter(([prefix, own]) =>
     byPrefix.every(([other, theirs]) => {
       if (other === prefix) return true;
@@ -176,9 +176,9 @@ function withClassroomIds(handIns: readonly NamedHandIn[], rosterIds: ReadonlySe
     }),
   );
   return handIns.map((handIn): NamedHandIn => {
-    const reading = readingsOf(handIn).find(({ prefix }) =>
+    const parsed = parsesOf(handIn).find(({ prefix }) =>
       assignments.some(([known]) => known === prefix),
     );
-    return reading ? { ...handIn, ids: [reading.id, ...handIn.ids] } : handIn;
+    return parsed ? { ...handIn, ids: [parsed.id, ...handIn.ids] } : handIn;
   });
 }

@@ -1,4 +1,4 @@
-/** The keys by which a row of a roster and a hand-in are recognised as the same student's. */
+/** The ids and aliases that match a roster row to a student's hand-in. */
 
 export type Platform = 'canvas' | 'moodle' | 'gradescope' | 'classroom';
 
@@ -6,7 +6,7 @@ export type Platform = 'canvas' | 'moodle' | 'gradescope' | 'classroom';
  * An id with its kind, because 12 is a different person on each platform. `own` is a login, student
  * number or email address.
  */
-export type Id =
+export type QualifiedId =
   `${'own' | 'moodle' | 'canvas' | 'github' | (typeof TEAM_KINDS)[number]}:${string}`;
 
 /** The kinds of ids that all members of a team have in common. */
@@ -15,7 +15,7 @@ export const isTeamId = (id: string) => TEAM_KINDS.some((kind) => id.startsWith(
 
 export interface StudentKeys {
   readonly name: string;
-  readonly ids: readonly Id[];
+  readonly ids: readonly QualifiedId[];
   /** Full names and the local parts of email addresses. Two students may share one. */
   readonly aliases: readonly string[];
   /** The platform whose own id of the student is among `ids`. */

@@ -6,7 +6,7 @@ import { ZipError } from '../submission/zip.ts';
 import { canList, type DownloadItem, isUnpackedFrom, itemsIn } from './download.ts';
 import { readGradescopeMetadata } from './gradescope-metadata.ts';
 import { handInsOf } from './hand-ins.ts';
-import type { Id, StudentKeys } from './keys.ts';
+import type { QualifiedId, StudentKeys } from './keys.ts';
 import { type Matches, matchStudents } from './matching.ts';
 
 /** A folder or zip file that was searched. */
@@ -32,7 +32,7 @@ const WRAPPERS_MAX = 3;
 
 export async function listHandIns(
   items: readonly DownloadItem[],
-  rosterIds: ReadonlySet<Id> = new Set(),
+  rosterIds: ReadonlySet<QualifiedId> = new Set(),
 ) {
   return handInsOf(items, { rosterIds, gradescope: await readGradescopeMetadata(items) });
 }
@@ -91,9 +91,9 @@ function hasAllOf(place: SearchedFolder, other: SearchedFolder): boolean {
   });
 }
 
-/** The folders and zip files that are no hand-in of these students. */
-const containersIn = ({ unclaimed }: SearchedFolder): DownloadItem[] =>
-  unclaimed.flatMap(({ items }) => items.filter(canList));
+/** The folders and zip files that match none of these students. */
+const containersIn = ({ unmatched }: SearchedFolder): DownloadItem[] =>
+  unmatched.flatMap(({ items }) => items.filter(canList));
 
 async function searchWrapped(
   item: DownloadItem,
@@ -110,7 +110,7 @@ async function searchWrapped(
     return hasMatches(place) ? place : outermost;
   } catch (error) {
     if (!(error instanceof ZipError)) throw error;
-    const nothing = { byStudent: new Map(), unclaimed: [], items: [] };
+    const nothing = { byStudent: new Map(), unmatched: [], items: [] };
     return { ...nothing, path: error.file, openError: error.message };
   }
 }

@@ -2,7 +2,7 @@
  * Chooses the column of a roster that takes the marks of each lab. A mark in another assignment's
  * column would overwrite a correct one, so a column is chosen only if it is unambiguous.
  */
-import { meaningOf, normalizeHeader } from './columns.ts';
+import { classifyHeader, normalizeHeader } from './columns.ts';
 import { CANVAS_ASSIGNMENT } from './platforms.ts';
 import type { Roster } from './roster.ts';
 import { RosterError } from './roster-error.ts';
@@ -23,7 +23,7 @@ export interface MarkColumn {
   readonly header: string;
   /** The labs whose marks are added up. */
   readonly labs: readonly GradedLab[];
-  /** What full points are worth there. Marks are scaled to it. */
+  /** The maximum score of the column. Marks are scaled to it. */
   readonly maximum: number;
   /** Whether the roster has the column without its maximum, so that nothing is scaled. */
   readonly isMaximumAssumed: boolean;
@@ -45,7 +45,7 @@ export function columnNamed(sheet: Sheet, name: string): string {
   );
 }
 
-/** @throws {RosterError} if the user has to choose, or a maximum is no number */
+/** @throws {RosterError} if the user has to choose, or a maximum is not a number */
 export function markColumnsOf(
   sheet: Sheet,
   labs: readonly GradedLab[],
@@ -99,7 +99,9 @@ function headerFor(sheet: Sheet, lab: GradedLab, labs: readonly GradedLab[]): st
 function markHeadersOf({ table, kind }: Sheet): readonly string[] {
   if (kind?.assignment) return [kind.assignment.mark];
   return table.header.filter((header) =>
-    kind?.platform === 'canvas' ? CANVAS_ASSIGNMENT.test(header) : meaningOf(header) === undefined,
+    kind?.platform === 'canvas'
+      ? CANVAS_ASSIGNMENT.test(header)
+      : classifyHeader(header) === undefined,
   );
 }
 

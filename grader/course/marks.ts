@@ -1,6 +1,6 @@
 /**
- * The mark that counts for each student and lab. Every table, page and line that shows a mark takes
- * it from here.
+ * Computes the final mark of each student and lab. Every table, page and line that shows a mark
+ * takes it from here.
  */
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { plural } from '../results/text.ts';

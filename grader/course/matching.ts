@@ -12,7 +12,7 @@ export interface Matches {
   /** By student name. A student without any hand-in is missing. */
   readonly byStudent: ReadonlyMap<string, Match>;
   /** The hand-ins that match no student. */
-  readonly unclaimed: readonly NamedHandIn[];
+  readonly unmatched: readonly NamedHandIn[];
 }
 
 /** A possible match of a student and a hand-in. */
@@ -44,7 +44,7 @@ export function matchStudents(
         : conflict && `${target.name} could also be that of ${conflict.student}`;
     byStudent.set(student, why ? { handIn: { type: 'unclear', why } } : target);
   }
-  return { byStudent, unclaimed: handIns.filter((handIn) => !byTarget.has(handIn)) };
+  return { byStudent, unmatched: handIns.filter((handIn) => !byTarget.has(handIn)) };
 }
 
 function conflictsWith(candidate: Candidate, other: Candidate): boolean {
@@ -52,7 +52,7 @@ function conflictsWith(candidate: Candidate, other: Candidate): boolean {
   return other.key === candidate.key ? !isTeamId(candidate.key) : !candidate.target.isGroup;
 }
 
-/** Returns a function that finds a student's most reliable claims, one for each hand-in. */
+/** Returns a function that finds a student's most reliable matches, one for each hand-in. */
 function candidateFinder(
   handIns: readonly NamedHandIn[],
 ): (student: StudentKeys) => readonly Candidate[] {
@@ -64,7 +64,7 @@ function candidateFinder(
       keys.flatMap((key) =>
         (index.get(key) ?? []).map((target) => ({ student: name, target, key, rank })),
       );
-    // Where both sides have the platform's id and these differ, an equal name is a namesake's.
+    // If both sides have a platform id and the ids differ, these are two people with the same name.
     const isNamesake = ({ target }: Candidate) =>
       platform !== undefined && target.platform === platform;
     const ranked = [

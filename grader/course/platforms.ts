@@ -2,7 +2,7 @@
  * Recognises the platform that exported a roster, by columns that only it writes, and where that
  * file has its marks.
  */
-import { meaningOf, normalizeHeader } from './columns.ts';
+import { classifyHeader, normalizeHeader } from './columns.ts';
 import type { Platform } from './keys.ts';
 import type { Table } from './table.ts';
 
@@ -64,7 +64,7 @@ function worksheetOf({ header, rows }: Table): RosterKind | undefined {
     .flatMap((name) => /\((.+)\)$/.exec(name.normalize('NFKC'))?.[1] ?? [])
     .map(normalizeHeader);
   const markIndex = header.findIndex((name) => quoted.includes(normalizeHeader(name)));
-  const roles = header.map((name) => meaningOf(name)?.role);
+  const roles = header.map((name) => classifyHeader(name)?.role);
   const idIndex = Math.max(0, roles.indexOf(roles.includes('identifier') ? 'identifier' : 'id'));
   const isParticipant = (cell = '') => /^\p{L}\D{2,}\d+$/u.test(cell);
   const [mark, participant] = [header[markIndex], header[idIndex]];

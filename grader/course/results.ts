@@ -55,7 +55,7 @@ export const LEFT_OUT_MAX = 20;
 /** The value of `lab` in the line of a student with nothing to grade. */
 export const NO_LAB = '-';
 
-export type Conditions = z.infer<typeof conditions>;
+export type GradingInputs = z.infer<typeof conditions>;
 export type FailureCause = z.infer<typeof cause>;
 export type ResultLine = z.infer<typeof line>;
 

@@ -53,8 +53,8 @@ export function describeFile(
   const used = found.used.length > 0 ? `; used: ${quoted(found.used)}` : '';
   const copiedText = copied.length > 0 ? `; only copied: ${quoted(copied)}` : '';
   const leftOut = [
-    ...table.above.map(({ line, cells }) => `line ${line}: “${cells.find(Boolean)}” is a title`),
-    ...found.leftOut.map(({ line, why }) => `line ${line}: ${why}`),
+    ...table.preamble.map(({ line, cells }) => `line ${line}: “${cells.find(Boolean)}” is a title`),
+    ...found.skippedRows.map(({ line, why }) => `line ${line}: ${why}`),
   ];
   return withoutEmpty([
     ['Roster', `${name}: ${dialect}, in ${encoding}${guess}`],
@@ -121,6 +121,6 @@ export function describeHandIns(
     ['Not read', unread.length > 0 ? `${abbreviateList(unread)}: the unpacked files count` : ''],
     ['None for', abbreviateList(namesWith('none'))],
     ['Unclear', abbreviateList(unclear)],
-    ['Nobody’s', abbreviateList(place.unclaimed.map(({ name }) => name))],
+    ['Nobody’s', abbreviateList(place.unmatched.map(({ name }) => name))],
   ]);
 }

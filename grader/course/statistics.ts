@@ -1,4 +1,4 @@
-/** What the results of one lab say about a class: the spread of marks, and the common failures. */
+/** Class statistics for one lab: the distribution of marks, and the common failures. */
 import type { ScenarioResult } from '../results/report.ts';
 import { groupBy } from './group-by.ts';
 import { type MarkedResult, scenariosIn } from './marks.ts';
@@ -32,23 +32,23 @@ export function distributionOf(results: readonly MarkedResult[]): Distribution |
   };
 }
 
-export interface Failure {
+export interface StudentScenarioResult {
   readonly student: Student;
   readonly scenario: ScenarioResult;
   /** The points of the whole submission. */
   readonly earned: number;
 }
 
-const runsIn = (results: readonly MarkedResult[]): Failure[] =>
+const runsIn = (results: readonly MarkedResult[]): StudentScenarioResult[] =>
   results.flatMap(({ student, result: { report } }) =>
     report
       ? scenariosIn(report).map((scenario) => ({ student, scenario, earned: report.earned }))
       : [],
   );
 
-const isFailed = ({ scenario }: Failure) => scenario.verdict === 'failed';
+const isFailed = ({ scenario }: StudentScenarioResult) => scenario.verdict === 'failed';
 
-export const findingOf = ({ scenario }: Failure) =>
+export const findingOf = ({ scenario }: StudentScenarioResult) =>
   scenario.shrunk?.finding ?? scenario.firstBad?.finding;
 
 /** The same order on every machine, with `s2` before `s10`. */
@@ -69,14 +69,14 @@ export function scenarioStatistics(results: readonly MarkedResult[]) {
 }
 
 /** The failures by the rule that they break. A student may break a rule in several scenarios. */
-export const failuresByRule = (results: readonly MarkedResult[]): Failure[][] => [
+export const failuresByRule = (results: readonly MarkedResult[]): StudentScenarioResult[][] => [
   ...groupBy(runsIn(results).filter(isFailed), (failure) => {
     const finding = findingOf(failure);
     return finding ? [finding.ruleId] : [];
   }).values(),
 ];
 
-export const studentsIn = (failures: readonly Failure[]) => [
+export const studentsIn = (failures: readonly StudentScenarioResult[]) => [
   ...new Set(failures.map(({ student }) => student)),
 ];
 
@@ -84,8 +84,10 @@ export const studentsIn = (failures: readonly Failure[]) => [
  * The failure to show in a lecture. Code that is nearly right shows one mistake alone, and a short
  * run is easy to follow.
  */
-export function exampleOf(failures: readonly Failure[]): Failure | undefined {
-  const lengthOf = ({ scenario: { shrunk, firstBad } }: Failure) =>
+export function exampleOf(
+  failures: readonly StudentScenarioResult[],
+): StudentScenarioResult | undefined {
+  const lengthOf = ({ scenario: { shrunk, firstBad } }: StudentScenarioResult) =>
     shrunk?.eventsAfter ?? firstBad?.events ?? 0;
   return failures.toSorted((a, b) => b.earned - a.earned || lengthOf(a) - lengthOf(b))[0];
 }

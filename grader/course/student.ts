@@ -6,7 +6,7 @@ export interface Student {
   readonly name: string;
   /** The personal name, for pages; '' if the roster has none. */
   readonly fullName: string;
-  /** The place in the roster, which the gradebook keeps. */
+  /** The line number in the roster. The gradebook keeps this order. */
   readonly line: number;
   readonly handIn: HandIn;
   /** ISO 8601. */
@@ -24,13 +24,13 @@ export type HandIn =
   | { readonly type: 'none' }
   /** Only the instructor can tell which of several is the student's. */
   | { readonly type: 'unclear'; readonly why: string }
-  /** The absolute path of a folder or zip file that the roster names, so that it has to be there. */
+  /** The absolute path of a folder or zip file that the roster names. It must exist. */
   | { readonly type: 'named'; readonly path: string }
   | { readonly type: 'folder'; readonly item: DownloadItem }
-  | { readonly type: 'files'; readonly files: readonly LooseFile[] };
+  | { readonly type: 'files'; readonly files: readonly UploadedFile[] };
 
-/** A file that lies among those of other students. */
-export interface LooseFile {
+/** An uploaded file, in a folder that also holds the files of other students. */
+export interface UploadedFile {
   readonly item: DownloadItem;
   /** The name without the platform's prefix. */
   readonly name: string;

@@ -3,7 +3,7 @@
  * columns. The header is the row with the most known column names (see `columns.ts`).
  */
 import { CsvError, parse } from 'csv-parse/sync';
-import { meaningOf } from './columns.ts';
+import { classifyHeader } from './columns.ts';
 import { RosterError } from './roster-error.ts';
 
 export interface TableRow {
@@ -18,7 +18,7 @@ export interface Table {
   readonly header: readonly string[];
   readonly rows: readonly TableRow[];
   /** Lines above the header, such as a title. */
-  readonly above: readonly TableRow[];
+  readonly preamble: readonly TableRow[];
 }
 
 const SEPARATORS = { ',': 'commas', ';': 'semicolons', '\t': 'tabs', '|': 'bars' } as const;
@@ -104,8 +104,8 @@ function candidateOf(text: string, separator: Separator): Candidate {
 
 /** Counts the known column names in a row. Returns 0 unless one of them identifies students. */
 function countKnownHeaders(cells: readonly string[]): number {
-  const meanings = new Set(cells.flatMap((cell) => meaningOf(cell) ?? []));
-  return [...meanings].some((meaning) => meaning.identifiesStudent) ? meanings.size : 0;
+  const knownColumns = new Set(cells.flatMap((cell) => classifyHeader(cell) ?? []));
+  return [...knownColumns].some((info) => info.identifiesStudent) ? knownColumns.size : 0;
 }
 
 const isFilled = ({ cells }: TableRow) => cells.some((cell) => cell !== '');
@@ -141,7 +141,7 @@ function tableOf({ separator, rows, headerIndex }: Candidate): Table {
       line,
       cells: nonEmptyColumns.map((i) => cells[i] ?? ''),
     })),
-    above: rows
+    preamble: rows
       .slice(0, headerIndex)
       .filter((row) => isFilled(row) && !row.cells[0]?.startsWith('sep=')),
   };

@@ -1,22 +1,22 @@
 /** Runs the benchmark of a lab on a submission. */
 import type { Cluster } from '../cluster/interface.ts';
-import type { Benchmark, Figures } from '../lab/benchmark.ts';
+import type { Benchmark, BenchmarkMetrics } from '../lab/benchmark.ts';
 import { scenariosOf } from '../lab/lab.ts';
 import { type OpenOptions, withSession } from './replay.ts';
 
 /** Recovery depends on random timeouts, so each figure is the median of several runs. */
 const SEEDS = [1, 2, 3, 4, 5];
 
-export type Measurement =
-  | { readonly kind: 'measured'; readonly figures: Figures }
+export type BenchmarkResult =
+  | { readonly kind: 'measured'; readonly figures: BenchmarkMetrics }
   | { readonly kind: 'failed'; readonly reason: string };
 
 /** `options.lab` must be the lab of the benchmark. */
-export function runBenchmark(benchmark: Benchmark, options: OpenOptions): Promise<Measurement> {
-  return withSession(options, async (session, lab): Promise<Measurement> => {
-    const runs: Figures[] = [];
+export function runBenchmark(benchmark: Benchmark, options: OpenOptions): Promise<BenchmarkResult> {
+  return withSession(options, async (session, lab): Promise<BenchmarkResult> => {
+    const runs: BenchmarkMetrics[] = [];
     for (const [i, seed] of SEEDS.entries()) {
-      // The first scenario lends its id, by which a lab chooses its invariants.
+      // Reuse the id of the first scenario, because a lab chooses its invariants by id.
       const { id = '', title = '', lookAt = '' } = scenariosOf(lab)[0] ?? {};
       const run = (cluster: Cluster) => {
         runs[i] = measure(benchmark, cluster);
@@ -34,7 +34,8 @@ export function runBenchmark(benchmark: Benchmark, options: OpenOptions): Promis
       if (result.verdict !== 'passed')
         return { kind: 'failed', reason: result.finding?.evidence ?? result.undecided ?? '' };
     }
-    const medianOf = (name: keyof Figures) => round(median(runs.map((run) => run[name] ?? 0)));
+    const medianOf = (name: keyof BenchmarkMetrics) =>
+      round(median(runs.map((run) => run[name] ?? 0)));
     const figures = {
       messages: medianOf('messages'),
       fsyncs: medianOf('fsyncs'),
@@ -45,7 +46,10 @@ export function runBenchmark(benchmark: Benchmark, options: OpenOptions): Promis
   });
 }
 
-function measure({ operations = 40, setUp, operate, fault }: Benchmark, cluster: Cluster): Figures {
+function measure(
+  { operations = 40, setUp, operate, fault }: Benchmark,
+  cluster: Cluster,
+): BenchmarkMetrics {
   const fsyncCount = () =>
     cluster.nodes.reduce((sum, node) => sum + cluster.boundaryCount(node, 'fsync'), 0);
   const timed = (action: () => void) => {

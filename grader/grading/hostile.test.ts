@@ -17,7 +17,7 @@ import type { Report } from '../results/report.ts';
 import { openLoaded } from '../runners/simulation/open.ts';
 import { withSubmissionCopy } from '../submission/copy.ts';
 import { loadSubmission } from '../submission/load.ts';
-import { CASES, ESCAPED, type ExpectedOutcome } from '../testdata/hostile/cases.ts';
+import { CASES, ESCAPE_ATTEMPTS, type ExpectedOutcome } from '../testdata/hostile/cases.ts';
 import { honest, LAB, type SubmissionWriter } from '../testdata/hostile/submissions.ts';
 import { problemReport } from './assemble.ts';
 import { grade } from './grade.ts';
@@ -87,17 +87,18 @@ function classify({ problems, parts }: Report): {
 // Each heavy case runs until it reaches a limit, which takes seconds.
 describe.each([false, true])('a submission (heavy: %s) that', (areHeavy) => {
   const cases = CASES.filter(({ isHeavy = false }) => isHeavy === areHeavy);
-  test.each(cases.map((testCase) => [testCase.no, testCase.does, testCase] as const))(
+  test.each(cases.map((testCase) => [testCase.no, testCase.description, testCase] as const))(
     '%i %s',
     { timeout: 0, tags: areHeavy ? ['long'] : [] },
-    async (_no, _does, { handIn, end, isHeavy = false }) => {
-      const report = await gradeHandIn(handIn, isHeavy);
+    async (_no, _does, { writeSubmission, expected, isHeavy = false }) => {
+      const report = await gradeHandIn(writeSubmission, isHeavy);
       const { as, text } = classify(report);
       expect([as, text]).toEqual([
-        end.as,
-        expect.stringContaining('says' in end ? (end.says ?? '') : ''),
+        expected.as,
+        expect.stringContaining('says' in expected ? (expected.says ?? '') : ''),
       ]);
-      if (end.as === 'fails') expect(text).toMatch(new RegExp(end.rule.source.replace('$', ':')));
+      if (expected.as === 'fails')
+        expect(text).toMatch(new RegExp(expected.rule.source.replace('$', ':')));
       expectHarmless(report);
     },
   );
@@ -140,8 +141,8 @@ function isBlocked(isolation: Isolation, attempt: string): boolean {
 }
 
 const isRoot = process.getuid?.() === 0;
-const applicable = ESCAPED.filter(({ needs }) => needs === undefined || isRoot);
-test.each(applicable.map((testCase) => [testCase.no, testCase.does, testCase] as const))(
+const applicable = ESCAPE_ATTEMPTS.filter(({ needs }) => needs === undefined || isRoot);
+test.each(applicable.map((testCase) => [testCase.no, testCase.description, testCase] as const))(
   'outside its realm: %i %s',
   { timeout: 0 },
   (_no, _does, { attempt, from }) => {

@@ -1,6 +1,7 @@
 /**
- * Runs the hunts of a lab with consecutive seeds on all cores, until one fails or time runs out. A
- * failure is an ordinary run, which can be shrunk, saved and replayed.
+ * Fuzzes a submission: runs the lab's hunts (random scenarios without points) with consecutive
+ * seeds on all cores, until one fails or time runs out. A failure is an ordinary run, which can be
+ * shrunk, saved and replayed.
  */
 
 import { availableParallelism } from 'node:os';
@@ -39,7 +40,7 @@ export type HuntOutcome =
   | {
       readonly type: 'nothing';
       readonly progress: HuntProgress;
-      /** The ids of the hunts of which no run was judged. */
+      /** The ids of the hunts in which no run reached a verdict. */
       readonly unreached: readonly string[];
       /** The failure that was being shrunk when the hunt was aborted. */
       readonly lost?: { readonly scenario: string; readonly seed: number };
@@ -52,7 +53,7 @@ export type HuntOutcome =
  */
 const SEEDS_PER_BATCH = 10;
 
-/** The least that a seed is charged, because a hunt that cost nothing would get every turn. */
+/** The minimum cost of a seed. A hunt with zero cost would starve the others. */
 const SEED_COST_MIN = 1;
 
 export interface SeedBatch {

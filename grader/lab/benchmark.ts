@@ -21,10 +21,10 @@ export interface Benchmark<C extends Contract = AnyContract> {
   /** `text` completes "Recovery after …": `the leader crashes`. */
   readonly fault?: { readonly text: string; inject(cluster: Cluster<C>): void };
   /** The figures of the reference, which students may not have. A test keeps them current. */
-  readonly reference: Figures;
+  readonly reference: BenchmarkMetrics;
 }
 
-export interface Figures {
+export interface BenchmarkMetrics {
   /** Requests and replies of all nodes, for each operation. */
   readonly messages: number;
   /** On all nodes, for each operation. */

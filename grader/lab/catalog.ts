@@ -41,7 +41,7 @@ export const syllabus = entriesIn('labs');
 export const outages = entriesIn('outages');
 
 /** The labs that the workspace around the current folder adds. */
-export const additions: readonly CatalogEntry[] = customLabs(findWorkspace()).map(entryOf);
+export const workspaceLabs: readonly CatalogEntry[] = customLabs(findWorkspace()).map(entryOf);
 
 /** All labs and outages, in the order of `lab list`. */
-export const course: readonly CatalogEntry[] = [...syllabus, ...outages, ...additions];
+export const course: readonly CatalogEntry[] = [...syllabus, ...outages, ...workspaceLabs];

@@ -1,5 +1,5 @@
 /** Earlier names of the fields of a lab. A lab that uses them is translated when it is loaded. */
-import type { Randomization } from '../cluster/node-rules.ts';
+import type { Randomization } from '../cluster/node-config.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Diagnoser } from '../trace/diagnosis.ts';
 
@@ -14,7 +14,7 @@ export interface DeprecatedLabFields {
   readonly outputWords?: Readonly<Record<string, (value: unknown) => string>>;
 }
 
-const SUCCESSORS = new Map<string, string>(
+const RENAMED_FIELDS = new Map<string, string>(
   Object.entries({
     varies: 'randomize',
     closeUp: 'diagnose',
@@ -30,8 +30,8 @@ const SUCCESSORS = new Map<string, string>(
 export function withCurrentNames<L>(lab: L): L {
   if (typeof lab !== 'object' || lab === null) return lab;
   const fields = Object.entries(lab);
-  if (!fields.some(([name]) => SUCCESSORS.has(name))) return lab;
+  if (!fields.some(([name]) => RENAMED_FIELDS.has(name))) return lab;
   return Object.fromEntries(
-    fields.map(([name, value]) => [SUCCESSORS.get(name) ?? name, value]),
+    fields.map(([name, value]) => [RENAMED_FIELDS.get(name) ?? name, value]),
   ) as L;
 }

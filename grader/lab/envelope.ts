@@ -1,6 +1,6 @@
 /**
- * The envelope of a lab is everything that its contract lets the world do to a submission: cluster
- * sizes, faults with their limits, and inputs. The handout states it, and the swarm draws from it.
+ * The envelope is the fault model and input space of a lab: cluster sizes, faults with their
+ * limits, and inputs. The handout states it, and the swarm draws from it.
  */
 import type { NodeCounts } from '../sim/names.ts';
 import type { WireMessage } from '../sim/network.ts';

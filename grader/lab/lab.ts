@@ -4,7 +4,7 @@
  */
 import type { AnyContract, Contract, Formatter } from '../cluster/contract.ts';
 import type { Cluster, Invariant } from '../cluster/interface.ts';
-import type { NodeRules } from '../cluster/node-rules.ts';
+import type { LabNodeConfig } from '../cluster/node-config.ts';
 import type { LegendEntry } from '../results/legend.ts';
 import type { SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
@@ -54,7 +54,7 @@ export interface Lab {
 /** A lab whose nodes run in the deterministic simulation. */
 export interface SimulatedLab<C extends Contract = AnyContract>
   extends Lab,
-    NodeRules,
+    LabNodeConfig,
     DeprecatedLabFields {
   readonly on?: undefined;
   readonly parts: readonly Part<Scenario<C>>[];

@@ -134,7 +134,7 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
   /**
    * Makes this a random scenario: generates the operations and faults of one run from `draw`. The
    * steps are plain data, so that a failing plan can be shrunk. They run from virtual time 0,
-   * before `run`. With `seed`, consecutive seeds can share out an enumeration.
+   * before `run`. With `seed`, consecutive seeds can each cover a part of an enumeration.
    *
    * Prefer `planned()`, which sets both `plan` and `actions` and type-checks each step.
    */

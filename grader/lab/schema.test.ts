@@ -22,3 +22,9 @@ test('names what is misspelt, missing, or of another kind', () => {
   expect(points).toBe(100);
   expect(shapeProblemsOf(undefined)).toHaveLength(1);
 });
+
+test('a field of the wrong type is not called missing', () => {
+  expect(shapeProblemsOf({ ...echo, title: 7 })).toEqual([
+    { where: 'title', text: 'must be of type string, not number' },
+  ]);
+});

@@ -130,7 +130,7 @@ const steeringOperation = z.strictObject({
 const goal = z.strictObject({
   ...steeringScope,
   text,
-  partners: strings.optional(),
+  peers: strings.optional(),
   isReached: callback,
   holdsBack: callback.optional(),
 } satisfies FieldSchemas<NodeGoal>);
@@ -271,7 +271,7 @@ const specification = z.strictObject({
   constraint: text,
 } satisfies FieldSchemas<SpecificationLab>);
 
-export interface ShapeProblem {
+export interface SchemaProblem {
   /** The path of the field, such as `parts[0].scenarios[1].points`; '' for the lab itself. */
   readonly where: string;
   /** The name of an unknown field, so that it can be looked up in the sources. */
@@ -280,19 +280,25 @@ export interface ShapeProblem {
 }
 
 /** Returns all problems with the shape of a lab. */
-export function shapeProblemsOf(lab: unknown): readonly ShapeProblem[] {
+export function shapeProblemsOf(lab: unknown): readonly SchemaProblem[] {
   const on = (lab as Partial<Lab> | null | undefined)?.on;
   const nonSimulatedSchema = on === 'specification' ? specification : onServers;
-  const { error } = (on === undefined ? simulated : nonSimulatedSchema).safeParse(lab);
-  return (error?.issues ?? []).flatMap((issue): ShapeProblem[] => {
+  const { error } = (on === undefined ? simulated : nonSimulatedSchema).safeParse(lab, {
+    reportInput: true,
+  });
+  return (error?.issues ?? []).flatMap((issue): SchemaProblem[] => {
     const where = issue.path
       .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))
       .join('')
       .replace(/^\./, '');
-    if (issue.code !== 'unrecognized_keys') {
-      const isMissing = issue.code === 'invalid_type' && issue.input === undefined;
-      return [{ where, text: isMissing ? 'is missing' : issue.message }];
+    if (issue.code === 'invalid_type') {
+      const text = issue.message.replace(
+        /^Invalid input: expected (.+), received/,
+        'must be of type $1, not',
+      );
+      return [{ where, text: issue.input === undefined ? 'is missing' : text }];
     }
+    if (issue.code !== 'unrecognized_keys') return [{ where, text: issue.message }];
     return issue.keys.map((name) => {
       return { where, unknown: name, text: `has ${JSON.stringify(name)}, which nothing reads` };
     });

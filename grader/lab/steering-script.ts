@@ -34,7 +34,7 @@ export interface MessageAddress {
   readonly to: NodeId;
   /** The method, or its reply: `append`, `append.reply`. */
   readonly message: string;
-  /** How many older messages of this route and type are passed over. @default 0 */
+  /** How many older messages of this route and type are skipped. @default 0 */
   readonly skip?: number;
 }
 
@@ -45,7 +45,10 @@ export type MessageAction = (typeof MESSAGE_ACTIONS)[number];
 export type NodeAction = (typeof NODE_ACTIONS)[number];
 
 interface RoleChange {
-  /** The `role` that the node took when this was played. Without it, the step is not done. */
+  /**
+   * The `role` that the node took when this was recorded. The step is not done until it takes that
+   * role.
+   */
   readonly becomes?: string;
 }
 

@@ -17,7 +17,9 @@ export interface Steering<C extends Contract = AnyContract> {
   readonly clocks?: 'shared' | 'independent';
   /** The operations of clients, by name. @default `operate`, with all inputs of the envelope */
   readonly operations?: Readonly<Record<string, SteeringOperation<C>>>;
-  /** Goals by name. A goal outlives edits of the code that a list of single messages would not. */
+  /**
+   * Goals by name. Unlike a list of single messages, a goal stays valid when the code is edited.
+   */
   readonly goals?: Readonly<Record<string, NodeGoal<C> | ClusterGoal<C>>>;
 }
 
@@ -40,23 +42,23 @@ export interface SteeringOperation<C extends Contract = AnyContract> extends Sco
   begin?(cluster: Cluster<C>, node: NodeId): boolean;
 }
 
-/** A goal that one node reaches by calling some partners, while all other messages wait. */
+/** A goal that one node reaches by calling some peers, while all other messages wait. */
 export interface NodeGoal<C extends Contract = AnyContract> extends Scope {
-  /** The words between the node and its partners: `is elected by`. */
+  /** The words between the node and its peers: `is elected by`. */
   readonly text: string;
   /** The kinds of nodes that can pursue it. */
   readonly of: readonly string[];
-  /** The kinds of nodes that can be partners. @default the same as `of` */
-  readonly partners?: readonly string[];
+  /** The kinds of nodes that can be peers. @default the same as `of` */
+  readonly peers?: readonly string[];
   isReached(cluster: Cluster<C>, attempt: GoalAttempt<C>): boolean;
-  /** Selects messages that wait, although they are between the node and a partner. */
+  /** Selects messages that wait, although they are between the node and a peer. */
   holdsBack?(message: MessageOf<C>): boolean;
 }
 
 /** The progress of a {@link NodeGoal}. */
 export interface GoalAttempt<C extends Contract = AnyContract> {
   readonly node: NodeId;
-  readonly partners: readonly NodeId[];
+  readonly peers: readonly NodeId[];
   /** The messages that have been delivered for this goal so far. */
   readonly delivered: readonly MessageOf<C>[];
 }

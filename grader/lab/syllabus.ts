@@ -1,6 +1,6 @@
 /**
- * `labs/syllabus.json` is the way through the course: the order of the labs, what each builds on,
- * and the tracks. It may name labs that an exported course lacks.
+ * Loads `labs/syllabus.json`: the order of the labs, their prerequisites, and the tracks. It may
+ * name labs that an exported course lacks.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

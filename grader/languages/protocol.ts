@@ -1,6 +1,6 @@
 /**
- * What the simulation and a program in another language say to each other: one event goes in, and
- * its effects come out. docs/reference/line-protocol.md describes their form as lines of JSON.
+ * The protocol between the simulation and a node in another language: one event goes in, and its
+ * effects come out. docs/reference/line-protocol.md describes their form as lines of JSON.
  */
 import type { NodeId } from '../node.ts';
 

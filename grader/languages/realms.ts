@@ -99,7 +99,7 @@ class ForeignRealm implements NodeRealm {
       host.failed(error.kind, activityOf(event), error.message, '');
       return [];
     }
-    // An invariant that sees a message may ask for the state, which must not be behind it.
+    // An invariant that sees a message may inspect the state, so update the state first.
     for (const effect of effects) if (effect.type === 'state') this.#state = effect.value;
     for (const effect of effects) {
       const problem = perform(effect, host);

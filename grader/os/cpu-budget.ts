@@ -1,4 +1,7 @@
-/** A limit on the CPU time of another process, which a busy machine does not use up. */
+/**
+ * A limit on the CPU time of another process. Unlike a wall-clock timeout, it is independent of
+ * load.
+ */
 import { readFileSync } from 'node:fs';
 
 /**
@@ -7,7 +10,7 @@ import { readFileSync } from 'node:fs';
  */
 export const STUCK_CPU_MS = 2000;
 
-/** A process that has not used its budget in this many times as much real time never will. */
+/** A process counts as stalled once the elapsed real time exceeds its budget by this factor. */
 const OVERDUE_FACTOR = 2;
 
 /** An amount of CPU time. Where that cannot be read, real time counts instead. */

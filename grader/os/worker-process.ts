@@ -45,13 +45,13 @@ type ChildMessage<Result> =
   | { readonly type: 'ready' }
   | Exclude<ProcessOutcome<Result>, ProcessLost>;
 
-interface Announcement {
+interface CpuBudgetMessage {
   readonly type: 'announcement';
   readonly allowedMs: number;
 }
 
-/** Tells the parent that the job will end, or announce again, within this much CPU time. */
-export type Announce = (allowedMs: number) => void;
+/** Tells the parent that the job will end, or set a new budget, within this much CPU time. */
+export type SetCpuBudget = (allowedMs: number) => void;
 
 export class WorkerProcess<Job extends Serializable, Result> {
   readonly #options: ProcessOptions;
@@ -90,8 +90,8 @@ export class WorkerProcess<Job extends Serializable, Result> {
       const { file, timeoutSeconds, rssBytesMax, ...forkOptions } = this.#options;
       child = fork(file, [], forkOptions);
       this.#child = child;
-      const greeting = await this.#nextMessage(child, 'start');
-      if (greeting.type === 'lost') return greeting;
+      const firstMessage = await this.#nextMessage(child, 'start');
+      if (firstMessage.type === 'lost') return firstMessage;
     }
     child.ref();
     child.channel?.ref();
@@ -117,7 +117,7 @@ export class WorkerProcess<Job extends Serializable, Result> {
         resolve(message);
       };
       let budget: CpuBudget | undefined;
-      const onMessage = (message: ChildMessage<Result> | Announcement) => {
+      const onMessage = (message: ChildMessage<Result> | CpuBudgetMessage) => {
         if (message.type !== 'announcement') return settle(message);
         budget = new CpuBudget(message.allowedMs + STUCK_CPU_MS);
       };
@@ -145,11 +145,11 @@ export class WorkerProcess<Job extends Serializable, Result> {
 
 /** Answers the jobs of a {@link WorkerProcess}. `cleanUp` runs when the parent has gone. */
 export function serveProcessJobs<Job, Result>(
-  handle: (job: Job, announce: Announce) => Promise<Result>,
+  handle: (job: Job, setCpuBudget: SetCpuBudget) => Promise<Result>,
   cleanUp?: () => Promise<void>,
 ): void {
   // A send fails only if the parent has gone, which the `disconnect` event reports.
-  const send = (message: ChildMessage<Result> | Announcement) =>
+  const send = (message: ChildMessage<Result> | CpuBudgetMessage) =>
     process.send?.(message, undefined, undefined, () => {});
   process.on('message', (job: Job) => {
     handle(job, (allowedMs) => send({ type: 'announcement', allowedMs })).then(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type AnswersFile, earnedBy, judgeAnswers, parseAnswers, withTry } from './answers.ts';
+import { type AnswersFile, earnedBy, judgeAnswers, parseAnswers, withAttempt } from './answers.ts';
 import { answerProblemOf, isRight, type Question } from './question.ts';
 
 const QUESTION: Question = {
@@ -35,7 +35,7 @@ it.each([
 });
 
 it('answers survive a round trip through JSON', () => {
-  const answers = withTry(NONE, QUESTION, ' b ');
+  const answers = withAttempt(NONE, QUESTION, ' b ');
   expect(parseAnswers(JSON.stringify(answers), 'raft')).toEqual({ answers });
 });
 
@@ -47,14 +47,14 @@ describe('verdicts', () => {
     [['b', 'a'], { verdict: 'right', tries: 1, answer: 'b' }],
     [['a', 'c'], { verdict: 'wrong', tries: 2, answer: 'c' }],
   ])('%j', (tries, expected) => {
-    const answers = tries.reduce((previous, text) => withTry(previous, QUESTION, text), NONE);
+    const answers = tries.reduce((previous, text) => withAttempt(previous, QUESTION, text), NONE);
     expect(judgeAnswers(sheet, answers)[0]).toMatchObject(expected);
   });
 
   it('an answer to a question that has changed is outdated, and its tries are reset', () => {
-    const old = withTry(NONE, { ...QUESTION, fingerprint: 'ffffffff' }, 'a');
+    const old = withAttempt(NONE, { ...QUESTION, fingerprint: 'ffffffff' }, 'a');
     expect(judgeAnswers(sheet, old)[0]).toMatchObject({ verdict: 'outdated', tries: 0 });
-    expect(judgeAnswers(sheet, withTry(old, QUESTION, 'b'))[0]).toMatchObject({ tries: 1 });
+    expect(judgeAnswers(sheet, withAttempt(old, QUESTION, 'b'))[0]).toMatchObject({ tries: 1 });
   });
 
   it('the names of built-in properties are no answers', () => {

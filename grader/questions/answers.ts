@@ -59,7 +59,7 @@ export function parseAnswers(
 const formatValue = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
 
 /** Adds a try. Earlier tries are dropped if the question has changed since. */
-export function withTry(
+export function withAttempt(
   answers: AnswersFile,
   { id, fingerprint }: Question,
   text: string,

@@ -23,7 +23,7 @@ export interface WriteUpClaim {
 
 type Check = (run: RunRecord, match: readonly string[]) => string | Promise<string>;
 
-interface ClaimForm {
+interface ClaimPattern {
   readonly kind: ClaimKind;
   readonly pattern: RegExp;
   /** Returns what actually happened, or '' if the claim holds. */
@@ -33,7 +33,7 @@ interface ClaimForm {
 /** The tolerance for times in a write-up, which may be rounded. */
 const ROUNDING_MS = 1;
 
-const CLAIM_FORMS: readonly ClaimForm[] = [
+const CLAIM_PATTERNS: readonly ClaimPattern[] = [
   {
     kind: 'without',
     pattern:
@@ -95,7 +95,7 @@ export async function checkClaims(run: RunRecord, text: string): Promise<WriteUp
     const missing = [...line.matchAll(REFERENCE)].filter(([, number]) => !eventOf(run, number));
     for (const [match] of missing.slice(0, CLAIMS_MAX - claims.length))
       add('event', match, `there are events #1 to #${run.events.length} in this run`);
-    for (const { kind, pattern, check } of CLAIM_FORMS) {
+    for (const { kind, pattern, check } of CLAIM_PATTERNS) {
       for (const [match, ...parts] of line.matchAll(pattern)) {
         const mentions = (reference: string) => match.includes(reference);
         if (missing.some(([reference]) => mentions(reference))) continue;

@@ -77,7 +77,7 @@ const MARGIN_MS = 5;
 export const idOf = ({ scenario }: RunRecord, { id }: QuestionMaker) => `${scenario.id}.${id}`;
 
 /** Turns a draft into a question. Returns undefined if it has too few wrong options. */
-export function finishQuestion(
+export function buildQuestion(
   run: RunRecord,
   maker: QuestionMaker,
   draft: QuestionDraft,

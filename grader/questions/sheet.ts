@@ -6,7 +6,7 @@ import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
 import type { Explain } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { Verdict, WriteUp } from '../results/report.ts';
-import { finishQuestion, idOf, type Question } from './question.ts';
+import { buildQuestion, idOf, type Question } from './question.ts';
 import { RecordedRun, type RunSource } from './recorded-run.ts';
 import { checkWriteUp, scenarioIdIn } from './write-up.ts';
 
@@ -78,7 +78,7 @@ export async function makeSheet(
     for (const maker of explain.questions) {
       try {
         const draft = await maker.make(run);
-        const question = draft && finishQuestion(run, maker, draft);
+        const question = draft && buildQuestion(run, maker, draft);
         if (question !== undefined) questions.push(question);
       } catch (error) {
         broken.push({ id: idOf(run, maker), why: String((error as Error).stack ?? error) });

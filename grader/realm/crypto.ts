@@ -22,15 +22,15 @@ export function createCrypto(random: () => number) {
 function bytesOf(array: unknown): Uint8Array {
   const type = Object.prototype.toString.call(array).slice('[object '.length, -1);
   if (!ArrayBuffer.isView(array) || !/int/i.test(type))
-    throw refusal('TypeMismatchError', `takes a typed array of integers, not ${type}`);
+    throw cryptoError('TypeMismatchError', `takes a typed array of integers, not ${type}`);
   const { buffer, byteOffset, byteLength } = array;
   if (byteLength > RANDOM_BYTES_MAX)
-    throw refusal(
+    throw cryptoError(
       'QuotaExceededError',
       `fills at most ${RANDOM_BYTES_MAX} bytes, not ${byteLength}`,
     );
   return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
-const refusal = (name: string, text: string) =>
+const cryptoError = (name: string, text: string) =>
   Object.assign(new Error(`crypto.getRandomValues ${text}`), { name });

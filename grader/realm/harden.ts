@@ -39,7 +39,7 @@ export function hardenGlobals(
   fixDefaultLocale();
   // The realms of a Web Worker share these built-ins, so the first one hardens them for all.
   if (!Object.isFrozen(Error)) {
-    refuseLastMatch();
+    disableLegacyRegExpStatics();
     Error.stackTraceLimit = 30;
     (Error as { prepareStackTrace?: unknown }).prepareStackTrace = formatStack;
     allowOverrides();
@@ -83,7 +83,7 @@ function fixDefaultLocale(): void {
 }
 
 /** `RegExp.$1` and the like hold the last match of any node, even across a crash. */
-function refuseLastMatch(): void {
+function disableLegacyRegExpStatics(): void {
   for (const name of Object.getOwnPropertyNames(RegExp)) {
     if (ALLOWED_REGEXP_STATICS.has(name)) continue;
     const refuse = () => {

@@ -11,7 +11,7 @@ import { nodeSource, runOnce } from '../testing/run.ts';
  * Walks the members, accessors and prototypes of each object. It also calls functions in a few ways
  * and walks the results, because some built-in objects have no name.
  */
-const WALKER = `
+const OBJECT_GRAPH_WALKER = `
 const NOT_CALLED = /^(setTimeout|setInterval|setImmediate|queueMicrotask|repeat|padStart|padEnd|fill|serve|emit|log|info|debug|warn|error|trace|call|work|write|append|remove|rename|truncate|fsync|fsyncDirectory|constructor|then|catch|finally)$/;
 const unreachable = () => new Promise(() => {});
 
@@ -91,7 +91,7 @@ const SOURCE = nodeSource(
     for (const value of all.keys()) mark(value);
     c.emit('walked', { size: all.size, marked: marked.slice(0, 20), left: [...all.keys()].filter(isMarked).length });
   }`,
-  WALKER,
+  OBJECT_GRAPH_WALKER,
 );
 
 interface WalkResult {

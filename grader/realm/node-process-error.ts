@@ -3,7 +3,7 @@
  * return. The run ends with it.
  */
 export class NodeProcessError extends Error {
-  override readonly name = 'NodeGone';
+  override readonly name = 'NodeProcessError';
   readonly reason: 'hangs' | 'memory' | 'ended';
   /** Where a node that hangs was, in the form of a stack trace; '' if that is not known. */
   readonly frames: string;

@@ -14,7 +14,7 @@ import { BOOT_FILE, NODE_MAIN_FILE, ROOT } from '../os/paths.ts';
 import { NODE_ENGINE } from '../runners/simulation/node-engine.ts';
 import { SimulationSession } from '../runners/simulation/session.ts';
 import { loadSubmission } from '../submission/load.ts';
-import { BREAKS, ESCAPED } from '../testdata/hostile/cases.ts';
+import { ESCAPE_ATTEMPTS, SELF_DESTRUCTIVE_ATTEMPTS } from '../testdata/hostile/cases.ts';
 import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../testing/run.ts';
 import { remoteIsolationGaps } from './remote.ts';
 import { RemoteRealms } from './remote-realms.ts';
@@ -155,10 +155,10 @@ if (!blocked) process.exit(1);
 const EMIT_ONE = 'c.emit("out", 1);';
 
 describe('outside its realm, a submission still cannot', () => {
-  const applicable = ESCAPED.filter(
+  const applicable = ESCAPE_ATTEMPTS.filter(
     ({ needs }) => needs === undefined || remoteIsolationGaps().length === 0,
   );
-  test.each(applicable.map(({ no, does, attempt }) => [no, does, attempt] as const))(
+  test.each(applicable.map(({ no, description, attempt }) => [no, description, attempt] as const))(
     '%i %s',
     { timeout: 0 },
     async (_no, _does, attempt) => {
@@ -169,15 +169,15 @@ describe('outside its realm, a submission still cannot', () => {
     },
   );
 
-  test.each(BREAKS.map(({ no, does, attempt }) => [no, does, attempt] as const))(
-    '%i %s',
-    { timeout: 0 },
-    async (_no, _does, attempt) => {
-      await expect(run(EMIT_ONE, `import fs from 'node:fs';\n${attempt}`)).rejects.toThrow(
-        'the process of a node ended',
-      );
-    },
-  );
+  test.each(
+    SELF_DESTRUCTIVE_ATTEMPTS.map(
+      ({ no, description, attempt }) => [no, description, attempt] as const,
+    ),
+  )('%i %s', { timeout: 0 }, async (_no, _does, attempt) => {
+    await expect(run(EMIT_ONE, `import fs from 'node:fs';\n${attempt}`)).rejects.toThrow(
+      'the process of a node ended',
+    );
+  });
 
   test.each([
     ['a timer at no time', '["setTimer", [1, "NaN"]]', 'process-ended'],

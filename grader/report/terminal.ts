@@ -81,7 +81,7 @@ export const detailLines = (label: string, text: string | undefined, style: Styl
 /** What a reader needs beside the report to understand a failure. */
 export interface FailureContext {
   readonly legend?: readonly LegendEntry[];
-  /** Names the code of the failing run that is still the skeleton's. */
+  /** Names the unimplemented stubs that the failing run has reached. */
   readonly stubs?: string | undefined;
   /** A longer failure has its timeline first, so that the rule stays on the screen. */
   readonly rowsMax?: number;

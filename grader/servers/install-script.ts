@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { ROOT } from '../os/root.ts';
 import type { SystemName } from './systems.ts';
 
-/** A system, or what lets a user other than root fill PostgreSQL's disks. */
+/** A system, or the PostgreSQL image, which non-root users need for disk-full faults. */
 export type Installable = SystemName | 'postgres-image';
 
 const quoted = (word: string) => `'${word.replaceAll("'", `'\\''`)}'`;

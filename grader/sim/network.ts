@@ -45,7 +45,9 @@ export const DEFAULT_PROFILE: NetworkProfile = {
   duplicateChance: 0,
 };
 
-/** A kind of network randomness: loss, duplication, tail latency, or ordinary latency variation. */
+/**
+ * A kind of random network fault: loss, duplication, tail latency, or ordinary latency variation.
+ */
 export type Noise = 'drop' | 'duplicate' | 'late' | 'jitter';
 
 /** Identifies a message by its sender, its receiver and its number on that link. */

@@ -1,7 +1,7 @@
 /**
- * Drives one node to its goal. Only its own calls to its partners and their replies are delivered,
- * and when none is left, time passes until it sends more. This knows no protocol, so a saved goal
- * still holds after timeouts, batches or rounds of messages have changed.
+ * Drives one node to its goal. Only its own calls to the chosen peers and their replies are
+ * delivered, and when none is left, time passes until it sends more. This knows no protocol, so a
+ * saved goal still holds after timeouts, batches or rounds of messages have changed.
  */
 import type { InterceptedMessage } from '../cluster/delivery.ts';
 import type { NodeGoal } from '../lab/steering.ts';
@@ -12,28 +12,28 @@ import { channelOf } from './held-messages.ts';
 import { ImpossibleStep, STEP_TIMEOUT_MS, type SteeredCluster } from './steered-cluster.ts';
 
 /**
- * The speed of the partners' clocks. They must run, because a voter that has just heard a leader
- * refuses. They must be slow, or the partners would time out first.
+ * The speed of the peers' clocks. They must run, because a voter that has just heard a leader
+ * refuses. They must be slow, or the peers would time out first.
  */
-const PARTNER_CLOCK_RATE = 0.25;
-/** The partners' clocks advance in steps of this much of the node's time. */
+const PEER_CLOCK_RATE = 0.25;
+/** The peers' clocks advance in steps of this much of the node's time. */
 const SLICE_MS = 10;
 
 export interface GoalOptions {
   readonly goal: NodeGoal;
   readonly node: NodeId;
-  readonly partners: readonly NodeId[];
+  readonly peers: readonly NodeId[];
 }
 
 /** @throws {ImpossibleStep} when the goal is not reached in time */
-export function driveToGoal(steered: SteeredCluster, { goal, node, partners }: GoalOptions): void {
+export function driveToGoal(steered: SteeredCluster, { goal, node, peers }: GoalOptions): void {
   const { cluster, control, held } = steered;
   const older = new Set(held.waiting);
   const delivered: WireMessage[] = [];
-  const isReached = () => goal.isReached(cluster, { node, partners, delivered });
-  const isUseful = ({ wire }: InterceptedMessage) => {
+  const isReached = () => goal.isReached(cluster, { node, peers, delivered });
+  const isGoalMessage = ({ wire }: InterceptedMessage) => {
     const [caller, callee] = wire.kind === 'request' ? [wire.from, wire.to] : [wire.to, wire.from];
-    return caller === node && partners.includes(callee) && !goal.holdsBack?.(wire);
+    return caller === node && peers.includes(callee) && !goal.holdsBack?.(wire);
   };
   const waitForSlice = () => {
     const [sinceMs, sent] = [cluster.nowMs, cluster.count('messages')];
@@ -41,28 +41,34 @@ export function driveToGoal(steered: SteeredCluster, { goal, node, partners }: G
       steered.advance(SLICE_MS, () => cluster.count('messages') > sent),
     );
     if (steered.rules.hasIndependentClocks)
-      for (const partner of partners)
-        control.advanceClock(partner, PARTNER_CLOCK_RATE * (cluster.nowMs - sinceMs));
+      for (const peer of peers)
+        control.advanceClock(peer, PEER_CLOCK_RATE * (cluster.nowMs - sinceMs));
   };
   const endMs = cluster.nowMs + STEP_TIMEOUT_MS;
   while (!isReached()) {
     if (cluster.nowMs >= endMs)
       throw new ImpossibleStep(`it has not happened after ${seconds(STEP_TIMEOUT_MS)} of trying`);
-    const message = steered.nextDeliverable(isUseful);
+    const message = steered.nextDeliverable(isGoalMessage);
     if (message === undefined) waitForSlice();
     else {
       delivered.push(message.wire);
       steered.deliver(message);
     }
   }
-  dropRepeats(
+  dropRetransmissions(
     steered,
     held.waiting.filter((message) => !older.has(message)),
   );
 }
 
-/** Each further attempt has sent the bystanders another message. Only the newest of them stays. */
-function dropRepeats(steered: SteeredCluster, messages: readonly InterceptedMessage[]): void {
+/**
+ * Each retry has sent another message to the uninvolved nodes. Keeps only the newest on each
+ * channel.
+ */
+function dropRetransmissions(
+  steered: SteeredCluster,
+  messages: readonly InterceptedMessage[],
+): void {
   const newest = new Map(messages.map((message) => [channelOf(message.wire), message]));
   for (const message of messages) {
     const isRepeated = newest.get(channelOf(message.wire)) !== message;

@@ -1,4 +1,7 @@
-/** The messages that wait in a steered run, each for as long as the contract lets it be late. */
+/**
+ * Holds the undelivered messages of a steered run, each for at most the delay that the contract
+ * allows.
+ */
 import type { InterceptedMessage, Interceptor } from '../cluster/delivery.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { MessageAddress } from '../lab/steering-script.ts';

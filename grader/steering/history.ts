@@ -1,6 +1,6 @@
 /**
- * The steps that a person has tried, as branches. A different step after going back starts a new
- * branch, so nothing that was played is lost. Each function returns a new history.
+ * The undo tree of a steering session. A different step after going back starts a new branch, so
+ * nothing that was played is lost. Each function returns a new history.
  */
 import type { SteeringStep } from '../lab/steering-script.ts';
 
@@ -20,7 +20,7 @@ export const historyOf = (steps: Steps): SteeringHistory => ({
   position: steps.length,
 });
 
-/** All steps of the current branch, including those that were taken back. */
+/** All steps of the current branch, including those that were undone. */
 export const branchOf = ({ branches, branch }: SteeringHistory): Steps => branches[branch] ?? [];
 
 export const doneStepsOf = (history: SteeringHistory): Steps =>

@@ -1,20 +1,20 @@
 /**
  * Moves through the history of a steering session, for the page and for the terminal. Each move
- * runs a script. A step that is refused changes nothing but the notice.
+ * runs a script. A step that is refused changes nothing but `refusal`.
  */
 import { STEPS_MAX, type SteeringScript, type SteeringStep } from '../lab/steering-script.ts';
 import { describeStepIn } from './format.ts';
 import { doneStepsOf, moveTo, type SteeringHistory, withStep } from './history.ts';
 import type { SteeringView } from './view.ts';
 
-interface Played {
+interface FrameWithView {
   readonly view: SteeringView;
 }
 
 /** Runs a script, and returns its view with whatever else the caller shows. */
-export type Player<Frame extends Played> = (script: SteeringScript) => Promise<Frame>;
+export type ScriptRunner<Frame extends FrameWithView> = (script: SteeringScript) => Promise<Frame>;
 
-export interface SteeringState<Frame extends Played> {
+export interface SteeringState<Frame extends FrameWithView> {
   readonly history: SteeringHistory;
   /** The result of the steps that are done. */
   readonly frame: Frame;
@@ -23,8 +23,8 @@ export interface SteeringState<Frame extends Played> {
 }
 
 /** Goes to the position of `history`, or as near to it as the code allows. */
-export async function goTo<Frame extends Played>(
-  play: Player<Frame>,
+export async function goTo<Frame extends FrameWithView>(
+  play: ScriptRunner<Frame>,
   start: SteeringScript,
   history: SteeringHistory,
 ): Promise<SteeringState<Frame>> {
@@ -35,8 +35,8 @@ export async function goTo<Frame extends Played>(
   return { ...(await goTo(play, start, moveTo(history, stepsBegun - 1))), refusal };
 }
 
-export async function takeStep<Frame extends Played>(
-  play: Player<Frame>,
+export async function takeStep<Frame extends FrameWithView>(
+  play: ScriptRunner<Frame>,
   state: SteeringState<Frame>,
   step: SteeringStep,
 ): Promise<SteeringState<Frame>> {

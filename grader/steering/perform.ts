@@ -12,14 +12,14 @@ import { describeStep } from './format.ts';
 import { nodesOfKinds } from './rules.ts';
 import { ImpossibleStep, STEP_TIMEOUT_MS, type SteeredCluster } from './steered-cluster.ts';
 
-/** Nodes that answer every message with another never fall silent. */
+/** Bounds an exchange, because nodes that answer every message with another never stop. */
 const EXCHANGED_MAX = 500;
 
 /** `finish` ends the steering, which is up to the scenario. */
-export type ActingStep = Exclude<SteeringStep, { readonly do: 'finish' }>;
+export type NonFinalStep = Exclude<SteeringStep, { readonly do: 'finish' }>;
 
 /** @throws {ImpossibleStep} */
-export function perform(steered: SteeredCluster, step: ActingStep): void {
+export function perform(steered: SteeredCluster, step: NonFinalStep): void {
   const unknown = nodesOf(step).find((node) => !steered.names.includes(node));
   refuseIf(unknown && `there is no node ${unknown}, only ${steered.names.join(', ')}`);
   act(steered, step);
@@ -45,7 +45,7 @@ function refuseIf(reason: string | false | undefined): void {
   if (reason) throw new ImpossibleStep(reason);
 }
 
-function act(steered: SteeredCluster, step: ActingStep): void {
+function act(steered: SteeredCluster, step: NonFinalStep): void {
   switch (step.do) {
     case 'deliver':
     case 'drop':
@@ -57,7 +57,7 @@ function act(steered: SteeredCluster, step: ActingStep): void {
       break;
     case 'timer':
     case 'wait':
-      letTimePass(steered, step);
+      advanceTime(steered, step);
       break;
     case 'run':
       steered.runFreely(step.ms);
@@ -80,7 +80,7 @@ function act(steered: SteeredCluster, step: ActingStep): void {
   }
 }
 
-function letTimePass(steered: SteeredCluster, step: StepOfKind<'timer' | 'wait'>): void {
+function advanceTime(steered: SteeredCluster, step: StepOfKind<'timer' | 'wait'>): void {
   if (step.do === 'timer') {
     const { hasIndependentClocks } = steered.rules;
     refuseIf(!hasIndependentClocks && 'in this lab, time passes only for all nodes at once');
@@ -131,7 +131,7 @@ function cut({ cluster, names, rules }: SteeredCluster, { node, from }: StepOfKi
 }
 
 /** A generator whose `pick` returns one node wherever that is among the candidates. */
-class PreferringDraw extends SeededRandom {
+class BiasedRandom extends SeededRandom {
   readonly #node: NodeId | undefined;
 
   constructor(seed: number, node: NodeId | undefined) {
@@ -153,7 +153,7 @@ function begin(steered: SteeredCluster, step: StepOfKind<'begin'>): void {
     const allowed = lookUp(new Map(Object.entries(choices)), 'input', name).map(toJson);
     refuseIf(!allowed.includes(toJson(value)) && `${name} must be one of ${allowed.join(', ')}`);
   }
-  const draw = new PreferringDraw(cluster.draw.int(0, 2 ** 30), node);
+  const draw = new BiasedRandom(cluster.draw.int(0, 2 ** 30), node);
   const input = rules.inputOf(operation, step.input ?? {});
   const isAccepted =
     operation.begin && node
@@ -173,14 +173,14 @@ function reach(steered: SteeredCluster, step: StepOfKind<'reach'>): void {
     return;
   }
   const node = requireNode(steered, step, goal.of);
-  const candidates = nodesOfKinds(names, goal.partners ?? goal.of).filter((each) => each !== node);
-  const partners = step.with ?? candidates.filter((each) => steered.isRunning(each));
-  for (const partner of partners) {
-    refuseIf(!candidates.includes(partner) && `its partners can be ${candidates.join(', ')}`);
-    refuseIf(steered.nodeActionError('act', partner));
+  const candidates = nodesOfKinds(names, goal.peers ?? goal.of).filter((each) => each !== node);
+  const peers = step.with ?? candidates.filter((each) => steered.isRunning(each));
+  for (const peer of peers) {
+    refuseIf(!candidates.includes(peer) && `its peers can be ${candidates.join(', ')}`);
+    refuseIf(steered.nodeActionError('act', peer));
   }
-  cluster.note(describeStep({ ...step, with: partners }, rules.goalsOn(names)));
-  driveToGoal(steered, { goal, node, partners });
+  cluster.note(describeStep({ ...step, with: peers }, rules.goalsOn(names)));
+  driveToGoal(steered, { goal, node, peers });
 }
 
 function lookUp<T>(known: ReadonlyMap<string, T>, what: string, name: string): T {

@@ -1,8 +1,9 @@
 /**
- * What may be chosen in a steered run. Faults stay within the envelope, because the contract
- * promises nothing beyond it, and a correct program must never fail.
+ * The faults, operations and goals that a user may choose in a steered (manually stepped) run.
+ * Faults stay within the envelope, because the contract promises nothing beyond it, and a correct
+ * program must never fail.
  */
-import { methodsFor } from '../cluster/node-rules.ts';
+import { methodsFor } from '../cluster/node-config.ts';
 import type { Envelope, FaultKind, OperationInput } from '../lab/envelope.ts';
 import { findScenario, type SimulatedLab } from '../lab/lab.ts';
 import type { Scenario } from '../lab/scenario.ts';

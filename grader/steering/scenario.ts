@@ -12,14 +12,17 @@ import { seconds } from '../results/text.ts';
 import { DEFAULT_PROFILE } from '../sim/network.ts';
 import { EventStorm } from '../sim/simulation.ts';
 import { describeStep } from './format.ts';
-import { type ActingStep, actorOf, perform } from './perform.ts';
+import { actorOf, type NonFinalStep, perform } from './perform.ts';
 import type { SteeringRules } from './rules.ts';
 import { ImpossibleStep, SteeredCluster } from './steered-cluster.ts';
 
 /** A scenario without final checks runs for this long at the end, watched by its invariants. */
 const FINAL_RUN_MS = 5000;
 
-/** The steps leave most of a run's events to the final checks, which would otherwise end as a storm. */
+/**
+ * Reserves most of a run's event limit for the final checks, which would otherwise fail as an event
+ * storm.
+ */
 const STEP_EVENTS_MAX = 50_000;
 
 /** The progress of one run of a script. */
@@ -114,7 +117,7 @@ function stopRandomFaults(cluster: Cluster): void {
 }
 
 /** Adds to a step the change of role that it has caused, which a later run must repeat. */
-function performAndRecord(steered: SteeredCluster, step: ActingStep): SteeringStep {
+function performAndRecord(steered: SteeredCluster, step: NonFinalStep): SteeringStep {
   const actor = actorOf(step);
   const before = actor && steered.names.includes(actor) && steered.roleOf(actor);
   perform(steered, step);
@@ -125,8 +128,8 @@ function performAndRecord(steered: SteeredCluster, step: ActingStep): SteeringSt
 
 /**
  * Steering can hold up progress, or go on for too long, so a missed limit proves nothing. The
- * workload checks such limits by timers of its own. What it finds in an event of a node, such as a
- * call that rejects, stands.
+ * workload checks such limits by timers of its own. A failure that it finds while a node handles an
+ * event, such as a call that rejects, still counts.
  */
 function refusalOf(error: unknown, { pendingFinding }: SimCluster): string {
   if (error instanceof ImpossibleStep || error instanceof EventStorm) return error.message;

@@ -6,7 +6,11 @@ import type { SeedResult, Step } from '../results/report.ts';
 import type { TraceRecord } from '../trace/trace.ts';
 
 /** With shared code, every run that breaks a rule would be made twice. */
-export const TRACED = { keepTrace: true, withoutSharedCode: true, locatesEndlessLoops: true };
+export const TRACED_RUN_OPTIONS = {
+  keepTrace: true,
+  withoutSharedCode: true,
+  locatesEndlessLoops: true,
+};
 
 export interface TracedRun {
   readonly result: SeedResult;
@@ -20,6 +24,6 @@ export interface SteerableSession<Run extends TracedRun = TracedRun> {
   run(
     scenario: Scenario,
     seed: number,
-    options: typeof TRACED & { readonly plan?: readonly Step[] },
+    options: typeof TRACED_RUN_OPTIONS & { readonly plan?: readonly Step[] },
   ): Promise<Run>;
 }

@@ -6,7 +6,7 @@ import type { Step } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
 import { namesOf } from '../sim/names.ts';
 import { formatSize } from './format.ts';
-import { type SteerableSession, TRACED } from './session.ts';
+import { type SteerableSession, TRACED_RUN_OPTIONS } from './session.ts';
 import { NODES_MAX, type Setup, setupFor, setupsOf } from './setups.ts';
 
 export type StartRequest = EmptyClusterRequest | RunRequest;
@@ -133,7 +133,7 @@ async function withinRun(
   if (nodeCount > NODES_MAX)
     return { what: `${id} has ${nodeCount} nodes, and at most ${NODES_MAX} can be steered`, todo };
   // The run may be one of the seed's variations, so its own plan is the one to continue.
-  const run = await session.run(scenario, seed, { ...TRACED, ...(plan && { plan }) });
+  const run = await session.run(scenario, seed, { ...TRACED_RUN_OPTIONS, ...(plan && { plan }) });
   if (run.result.virtualMs === 0)
     return { what: `no time passes in ${id}, so nothing is left to choose`, todo };
   const lastMs = run.trace.at(-1)?.atMs ?? 0;

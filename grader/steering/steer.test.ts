@@ -50,12 +50,12 @@ const INDEPENDENT: Steering = {
   },
 };
 
-interface World extends Partial<Envelope> {
+interface LabOptions extends Partial<Envelope> {
   readonly steering?: Steering;
   readonly prepare?: (cluster: Cluster) => void;
 }
 
-let open: (world?: World) => Promise<SimulationSession>;
+let open: (options?: LabOptions) => Promise<SimulationSession>;
 
 beforeAll(async () => {
   const bundle = await bundleFiles(PINGER);
@@ -90,8 +90,8 @@ beforeAll(async () => {
   };
 });
 
-async function play(world: World, ...steps: SteeringStep[]) {
-  const session = await open(world);
+async function play(options: LabOptions, ...steps: SteeringStep[]) {
+  const session = await open(options);
   return (await steer(session, { basedOn: 'A1', steps }, [])).view;
 }
 
@@ -185,7 +185,7 @@ describe('a message', () => {
   });
 });
 
-test('a goal delivers only the calls of its node to its partners', async () => {
+test('a goal delivers only the calls of its node to its peers', async () => {
   const view = await play(independent, { do: 'reach', goal: 'ping', node: 'n1', with: ['n2'] });
   expect(fieldOf(view, 'pings')).toEqual(['0', '2', '0']);
   expect(waitingIn(view)).toEqual(['n1>n3 ping']);

@@ -15,7 +15,7 @@ import type { TraceRecord } from '../trace/trace.ts';
 import { channelOf, typeOf } from './held-messages.ts';
 import { nodesOfKinds, SteeringRules } from './rules.ts';
 import { type Playback, steeredScenario } from './scenario.ts';
-import { type SteerableSession, TRACED, type TracedRun } from './session.ts';
+import { type SteerableSession, TRACED_RUN_OPTIONS, type TracedRun } from './session.ts';
 import type { SteeredCluster } from './steered-cluster.ts';
 import type { MessageView, NodeView, Outcome, SteeringView } from './view.ts';
 
@@ -48,7 +48,7 @@ export async function steer<Run extends TracedRun>(
   // A session may repeat a run, and the last one counts.
   const playbacks: Playback[] = [];
   const scenario = steeredScenario({ rules, script, onPlayback: (each) => playbacks.push(each) });
-  const run = await session.run(scenario, script.seed ?? 1, TRACED);
+  const run = await session.run(scenario, script.seed ?? 1, TRACED_RUN_OPTIONS);
   const playback = playbacks.at(-1);
   const { begun = [], steered } = playback ?? {};
   const names = sortNodes(run.names);
@@ -71,7 +71,7 @@ export async function steer<Run extends TracedRun>(
       name,
       text: goal.text,
       nodes: goal.of && nodesOfKinds(names, goal.of),
-      partners: goal.of ? nodesOfKinds(names, goal.partners ?? goal.of) : [],
+      peers: goal.of ? nodesOfKinds(names, goal.peers ?? goal.of) : [],
     })),
     effects: effectsOf(run.trace.slice(begun.at(-1)?.firstEvent ?? run.trace.length)),
   };

@@ -1,4 +1,7 @@
-/** What a page or a terminal shows of a steered run, and what it can offer next. Plain data. */
+/**
+ * The view model of a steered run, for the page and the terminal: its state and the possible next
+ * steps, as plain data.
+ */
 import type {
   MessageAction,
   MessageAddress,
@@ -72,5 +75,5 @@ export interface GoalView {
   readonly text: string;
   /** The nodes that can pursue it. Absent for a goal of the whole cluster. */
   readonly nodes?: readonly NodeId[] | undefined;
-  readonly partners: readonly NodeId[];
+  readonly peers: readonly NodeId[];
 }

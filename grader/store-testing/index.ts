@@ -1,6 +1,6 @@
 /**
- * `faultlab/checkers`: records a history of a store of one's own, disturbs its network, and judges
- * it. `faultlab/vitest` has the matchers.
+ * `faultlab/checkers`: records a history of your own store, injects network faults, and checks the
+ * history. `faultlab/vitest` has the matchers.
  */
 export type {
   InvariantClaim,

@@ -1,4 +1,4 @@
-/** Judges a recorder or a plain history, and keeps what its page needs. */
+/** Checks a recorder or a plain history for consistency, and keeps the data for its HTML page. */
 
 import { requestOf } from '../checkers/check-request.ts';
 import type { Claim } from '../checkers/claim.ts';

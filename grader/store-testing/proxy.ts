@@ -1,4 +1,7 @@
-/** One link of the labs' network, between a user's clients and one server. */
+/**
+ * A TCP proxy that injects network faults between a user's clients and one server. It reuses the
+ * labs' links.
+ */
 import { CLIENTS, Links } from '../servers/harness/cluster/links.ts';
 
 const SERVER = 'server';

@@ -113,11 +113,11 @@ test('a proxy with its replies cut lets a request take effect unanswered', async
   proxy.cut('replies');
   const client = connect(proxy.port, proxy.host).on('error', () => {});
   client.on('data', (bytes) => (answer += bytes)).write('put');
-  const patiently = { timeout: 60_000 };
-  await expect.poll(() => received, patiently).toBe('put');
+  const longTimeout = { timeout: 60_000 };
+  await expect.poll(() => received, longTimeout).toBe('put');
   expect(answer).toBe('');
   proxy.heal();
-  await expect.poll(() => answer, patiently).toBe('done');
+  await expect.poll(() => answer, longTimeout).toBe('done');
   proxy.reset();
-  await expect.poll(() => client.closed, patiently).toBe(true);
+  await expect.poll(() => client.closed, longTimeout).toBe(true);
 });

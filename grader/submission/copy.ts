@@ -79,7 +79,10 @@ export async function withSubmissionCopy<T>(
   });
 }
 
-/** A platform that takes single files has no folders, so the files of both labs lie together. */
+/**
+ * A platform that takes single files has no folders, so the files of both labs may be in the same
+ * one.
+ */
 function folderOfUsedLab(lab: Lab, used: Lab, folder: string): string | undefined {
   const sibling = join(folder, '..', used.slug);
   if (lstatSync(sibling, { throwIfNoEntry: false })) return sibling;

@@ -1,4 +1,7 @@
-/** What students hand in: zip files of every make, and files that are missing or misnamed. */
+/**
+ * Tests of opening submissions: zip files from various tools, and files that are missing or
+ * misnamed.
+ */
 import {
   mkdirSync,
   mkdtempSync,
@@ -15,7 +18,7 @@ import { strToU8, type ZipOptions, zipSync } from 'fflate';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { loadLab } from '../lab/load.ts';
 import { withSubmissionCopy } from './copy.ts';
-import { describeMistake } from './mistakes.ts';
+import { describeSubmissionError } from './errors.ts';
 import { openSubmissions } from './open.ts';
 
 const [kvServer, raft, kvRaft] = [
@@ -48,7 +51,7 @@ function withHeader(zip: Buffer, change: (header: Buffer) => void): Buffer {
 }
 
 /** Hands in the files, and returns the reason for 0 points or else what would be graded. */
-async function handIn(files: Files, wanted = kvServer) {
+async function submit(files: Files, wanted = kvServer) {
   const folder = mkdtempSync(join(base, 'ada-'));
   for (const [name, contents] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -58,7 +61,7 @@ async function handIn(files: Files, wanted = kvServer) {
   const found = await openSubmissions(folder, { labs: [kvServer, raft, kvRaft], wanted, scratch });
   if (found.type === 'unclear') throw new Error('the lab was named');
   if (found.type !== 'found') {
-    const { text, advice } = describeMistake(found, { lab: wanted });
+    const { text, advice } = describeSubmissionError(found, { lab: wanted });
     return { reason: `${text}. ${advice}` };
   }
   const [submission] = found.submissions;
@@ -85,7 +88,7 @@ describe('a zip file is unpacked', () => {
       'without its packages',
       { 'a.zip': zipOf({ 'server.ts': 'mine', 'node_modules/x/server.ts': '' }) },
     ],
-  ])('%s', async (_, files) => expect(await handIn(files)).toMatchObject({ entry: 'mine' }));
+  ])('%s', async (_, files) => expect(await submit(files)).toMatchObject({ entry: 'mine' }));
 
   test('never outside its folder', async () => {
     const names = [
@@ -95,7 +98,7 @@ describe('a zip file is unpacked', () => {
       `${base}/up4.ts`,
       'C:\\up5.ts',
     ];
-    await handIn({ 'a.zip': zipOf(Object.fromEntries(names.map((name) => [name, '']))) });
+    await submit({ 'a.zip': zipOf(Object.fromEntries(names.map((name) => [name, '']))) });
     const written = readdirSync(base, { recursive: true, withFileTypes: true })
       .filter(({ name }) => /^up\d?\.ts$/.test(name))
       .map(({ parentPath }) => relative(base, parentPath).split(sep).slice(1, 3).join('/'));
@@ -104,14 +107,14 @@ describe('a zip file is unpacked', () => {
 
   test('and what is not graded is listed', async () => {
     const files = { 'a.zip': zipOf({ 'server.ts': '', 'report.pdf': 'x' }), 'lock.ts': '' };
-    expect(await handIn(files)).toMatchObject({
+    expect(await submit(files)).toMatchObject({
       leftOut: ['report.pdf'],
       notes: expect.stringContaining('Only what is in a.zip was graded, not lock.ts.'),
     });
   });
 
   test('unless the lab lies beside it', async () => {
-    expect(await handIn({ 'server.ts': '', 'final.zip': '' })).toMatchObject({
+    expect(await submit({ 'server.ts': '', 'final.zip': '' })).toMatchObject({
       notes: expect.stringContaining('The files beside final.zip were graded, not what is in it.'),
     });
   });
@@ -122,7 +125,7 @@ describe('a zip file is unpacked', () => {
       fc.nat(zip.length - 1),
       fc.integer({ min: 1, max: 255 }),
       async (at, bits) => {
-        const result = await handIn({
+        const result = await submit({
           'a.zip': zip.map((byte, i) => (i === at ? byte ^ bits : byte)),
         });
         if (result.reason === undefined)
@@ -184,12 +187,12 @@ describe('0 points, with the reason', () => {
       'a.zip holds a link instead of the file server.ts.',
     ],
     [{ 'a.zip': zipOf({ 'server.ts': 'a', '../server.ts': 'b' }) }, 'a.zip holds server.ts twice.'],
-  ])('case %#', async (files, reason) => expect((await handIn(files)).reason).toContain(reason));
+  ])('case %#', async (files, reason) => expect((await submit(files)).reason).toContain(reason));
 });
 
 describe('missing files', () => {
   test('come from the skeleton, and a misnamed one is pointed out', async () => {
-    expect(await handIn({ 'server.ts': 'mine', 'client.ts': '', 'lock (2).ts': '' })).toMatchObject(
+    expect(await submit({ 'server.ts': 'mine', 'client.ts': '', 'lock (2).ts': '' })).toMatchObject(
       {
         entry: 'mine',
         notes:
@@ -200,7 +203,7 @@ describe('missing files', () => {
   test.each(['client.ts', 'final/client.ts', 'work/kv-server/client.ts'])(
     'may include the entry file, beside %s',
     async (name) => {
-      expect(await handIn({ [name]: '' })).toMatchObject({
+      expect(await submit({ [name]: '' })).toMatchObject({
         notes: expect.stringContaining('server.ts, storage.ts.'),
       });
     },
@@ -214,5 +217,5 @@ test.each<[string, Files]>([
   ],
   ['as loose files', { 'server.ts': '', 'raft.ts': '' }],
 ])('a lab finds the one that it builds on, %s', async (_, files) => {
-  expect(await handIn(files, kvRaft)).toMatchObject({ uses: ['raft'] });
+  expect(await submit(files, kvRaft)).toMatchObject({ uses: ['raft'] });
 });

@@ -1,5 +1,5 @@
 /**
- * Finds out which places of a submission a run reaches. The code is instrumented with probes that
+ * Measures which code of a submission a run executes. The code is instrumented with probes that
  * write to the node's log, which changes nothing in a run.
  */
 import { LOG_LINES_MAX } from '../cluster/process.ts';
@@ -21,7 +21,7 @@ function ${PROBE}Identity(value: unknown) {
 }
 `;
 
-/** An expression, or without `end` a place where a statement may stand. */
+/** An expression, or without `end` a position where a statement can be inserted. */
 export interface ProbeSite {
   readonly start: number;
   readonly end?: number;

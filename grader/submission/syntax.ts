@@ -1,4 +1,4 @@
-/** Parses TypeScript, and walks the part of its syntax tree that runs. */
+/** Parses TypeScript, and walks its syntax tree without the types. */
 import { tsPlugin } from '@sveltejs/acorn-typescript';
 import { type AnyNode, Parser } from 'acorn';
 

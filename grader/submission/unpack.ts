@@ -1,7 +1,7 @@
 /**
- * Unpacks what one student handed in, within limits that hold for all of it together. Only regular
- * files and folders are created, and only below the target. A file that grading would not read
- * becomes a placeholder, so that it is still listed but costs neither time nor space.
+ * Unpacks one student's zip files, within limits that apply to their total. Only regular files and
+ * folders are created, and only below the target. A file that grading would not read becomes a
+ * placeholder, so that it is still listed but costs neither time nor space.
  */
 import { copyFileSync, mkdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -26,7 +26,7 @@ export function eligibleNodes(
   return nodes.filter((node) => NETWORK_FAULTS.includes(kind) || !isClient(node));
 }
 
-interface Choices<Kind extends FaultKind> {
+interface FaultContext<Kind extends FaultKind> {
   readonly draw: Draw;
   readonly limits: FaultLimits[Kind];
   readonly all: readonly NodeId[];
@@ -36,7 +36,7 @@ interface Choices<Kind extends FaultKind> {
 /** A fault hits one eligible node, unless it names its own. */
 type DrawnFault = SwarmFault & { readonly nodes?: readonly NodeId[] };
 
-const GENERATORS: { readonly [Kind in FaultKind]: (choices: Choices<Kind>) => DrawnFault } = {
+const GENERATORS: { readonly [Kind in FaultKind]: (choices: FaultContext<Kind>) => DrawnFault } = {
   crash({ draw }) {
     if (draw.chance(0.7)) return { fault: 'crash' };
     const boundary = draw.pick(['fsync', 'write', 'send'] as const);

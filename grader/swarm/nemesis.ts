@@ -74,7 +74,10 @@ export class Nemesis {
     });
   }
 
-  /** Without a bound, a fault that another one sets off at its end may take as long again. */
+  /**
+   * If faults are unbounded, the window is doubled, because the end of one fault can trigger
+   * another.
+   */
   #setDeadline(): void {
     const { cluster, envelope } = this.#options;
     const windowMs = envelope.longestFaultMs * (envelope.areFaultsBounded ? 1 : 2);

@@ -7,7 +7,7 @@ import type { InjectStep } from './steps.ts';
 
 export type NodeFaultStep = Exclude<InjectStep, { readonly messages: unknown }>;
 
-type End = () => void;
+type EndFault = () => void;
 
 /** A slow disk is given this many of its fsyncs to work off its queue. */
 const QUEUED_FSYNCS = 4;
@@ -30,7 +30,7 @@ export class NodeFaults {
   }
 
   /** Begins a fault, and returns the function that ends it. */
-  begin(step: NodeFaultStep, nodes: readonly NodeId[]): End {
+  begin(step: NodeFaultStep, nodes: readonly NodeId[]): EndFault {
     if (step.fault !== 'partition' && step.fault !== 'oneWayCut')
       return endAll(nodes.map((node) => this.#beginOn(node, step)));
     const others = step.others.filter((node) => !nodes.includes(node));
@@ -41,7 +41,7 @@ export class NodeFaults {
     ]);
   }
 
-  #beginOn(node: NodeId, step: Exclude<NodeFaultStep, { readonly others: unknown }>): End {
+  #beginOn(node: NodeId, step: Exclude<NodeFaultStep, { readonly others: unknown }>): EndFault {
     const cluster = this.#cluster;
     switch (step.fault) {
       case 'crash':
@@ -86,7 +86,7 @@ export class NodeFaults {
     }
   }
 
-  #keepDown(node: NodeId): End {
+  #keepDown(node: NodeId): EndFault {
     return this.#states.push(`down ${node}`, true, (isDown) => {
       if (isDown) return;
       this.#cluster.disarm(node);
@@ -95,7 +95,7 @@ export class NodeFaults {
   }
 
   /** Cuts links. Those that change together are announced together. */
-  #cut(senders: readonly NodeId[], receivers: readonly NodeId[]): End {
+  #cut(senders: readonly NodeId[], receivers: readonly NodeId[]): EndFault {
     if (receivers.length === 0 || senders.length === 0) return () => {};
     const ends = senders.flatMap((from) =>
       receivers.map((to) => this.#states.push(`${from}>${to}`, true, () => {})),
@@ -105,13 +105,13 @@ export class NodeFaults {
       endAll(ends)();
       const freedFrom = (from: NodeId) => receivers.filter((to) => !this.isCut(from, to));
       if (senders.every((from) => freedFrom(from).length === receivers.length))
-        return this.#cluster.mend(senders, receivers);
+        return this.#cluster.healLink(senders, receivers);
       for (const from of senders)
-        if (freedFrom(from).length > 0) this.#cluster.mend(from, freedFrom(from));
+        if (freedFrom(from).length > 0) this.#cluster.healLink(from, freedFrom(from));
     };
   }
 
-  #withAfterEffect(durationMs: number, end: End): End {
+  #withAfterEffect(durationMs: number, end: EndFault): EndFault {
     return () => {
       end();
       this.settledAtMs = Math.max(this.settledAtMs, this.#cluster.nowMs + durationMs);
@@ -120,7 +120,7 @@ export class NodeFaults {
 }
 
 const endAll =
-  (ends: readonly End[]): End =>
+  (ends: readonly EndFault[]): EndFault =>
   () => {
     for (const end of ends) end();
   };

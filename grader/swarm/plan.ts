@@ -111,8 +111,8 @@ function shortestEffectiveMs(fault: SwarmFault, { busyMs }: RunProfile): number 
 }
 
 /**
- * Rare events seldom meet by chance. So a message that is held back is paired with a crash or a cut
- * that is over before it arrives, and the end of any other fault with the next one.
+ * Rare events seldom coincide by chance. So a message that is held back is paired with a crash or a
+ * cut that is over before it arrives, and the end of any other fault with the next one.
  */
 function drawSecondFault(profile: RunProfile, first: InjectStep): InjectStep[] {
   const { draw, envelope, nodes } = profile;
@@ -138,7 +138,7 @@ function drawTarget(draw: Draw, nodeCount: number, on: Trigger | undefined): Tar
   return draw.chance(0.5) ? 'preferred' : undefined;
 }
 
-/** `delayedMessage` and `recovery` make one fault set off another, so that rare events meet. */
+/** `delayedMessage` and `recovery` make one fault trigger another, so that rare events coincide. */
 function drawTrigger({ draw, kinds }: RunProfile): Trigger {
   const canDelay = kinds.includes('delay') || kinds.includes('duplication');
   const event = draw.pick([

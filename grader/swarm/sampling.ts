@@ -1,4 +1,4 @@
-/** Distributions that favour the corners of an envelope, where bugs are. */
+/** Random distributions that favour boundary values, where bugs are. */
 import type { Draw } from '../sim/prng.ts';
 
 /** A quarter of the values are 0, a quarter the limit, and the rest log-uniform below it. */

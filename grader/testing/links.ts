@@ -1,4 +1,4 @@
-/** Finds the links that lead nowhere in a tree of files: the repository, an export or the package. */
+/** Finds broken Markdown links in a tree of files: the repository, an export or the package. */
 import { addAnchor, existsAmong, linksOf } from '../authoring/links.ts';
 
 /** Returns a line for each relative link whose file or heading is not among `files`. */

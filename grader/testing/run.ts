@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { load } from '../bundler/loader.ts';
 import type { Cluster, Invariant } from '../cluster/interface.ts';
-import type { Randomization } from '../cluster/node-rules.ts';
+import type { Randomization } from '../cluster/node-config.ts';
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { BuildProblem } from '../results/report.ts';

@@ -3,11 +3,11 @@ import type { SteeringStep } from '../lab/steering-script.ts';
 import type { Draw } from '../sim/prng.ts';
 import type { SteeringView } from '../steering/view.ts';
 
-const reach = (goal: string, node: string, ...partners: string[]): SteeringStep => ({
+const reach = (goal: string, node: string, ...peers: string[]): SteeringStep => ({
   do: 'reach',
   goal,
   node,
-  with: partners,
+  with: peers,
 });
 const propose = (node: string): SteeringStep => ({ do: 'begin', operation: 'propose', node });
 
@@ -48,9 +48,9 @@ export function drawStep(view: SteeringView, draw: Draw): SteeringStep {
     operations,
     operations,
     view.nodes.flatMap(({ id, actions }) => actions.map((action) => ({ do: action, node: id }))),
-    view.goals.map(({ name, nodes, partners }) => {
+    view.goals.map(({ name, nodes, peers }) => {
       const node = nodes && draw.pick(nodes);
-      return { do: 'reach', goal: name, node, with: some(partners).filter((id) => id !== node) };
+      return { do: 'reach', goal: name, node, with: some(peers).filter((id) => id !== node) };
     }),
     [{ do: 'exchange' }, { do: 'exchange', among: some(view.nodes.map(({ id }) => id)) }],
     [{ do: 'wait' }, { do: 'wait', ms: 1000 }, { do: 'run', ms: 100 }, { do: 'heal' }],

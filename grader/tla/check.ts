@@ -103,7 +103,7 @@ export function checkWith(
   let coverage: readonly ActionCoverage[] = [];
   const done = (found: Finding | Limit | undefined): CheckResult => {
     const { distinct, generated, depth, seconds } = evaluator.stats;
-    const common = { model, variables: model.variables, claims: claimsOf(model), notes };
+    const common = { model, variables: model.variables, claims: propertyNamesOf(model), notes };
     const outcome = outcomeOf(typeof found === 'object' ? aliased(found, evaluator, notes) : found);
     return { ...common, outcome, coverage, distinct, generated, depth, seconds };
   };
@@ -182,7 +182,7 @@ export function outcomeOf(found: Finding | Limit | undefined): CheckSummary['out
     : { kind: 'found', finding: found };
 }
 
-function claimsOf(model: Model): CheckSummary['claims'] {
+function propertyNamesOf(model: Model): CheckSummary['claims'] {
   if (model.next === undefined) return undefined;
   const all = [model.invariants, model.steps, model.initial, model.temporal].flat();
   return [...new Set(all.map(({ name }) => name)), ...(model.checkDeadlock ? ['no deadlock'] : [])];

@@ -8,7 +8,7 @@ it('reaches the states that a search counts', () => {
   const explorer = new Explorer(sampleModel('Peterson'));
   const known = new Set<string>();
   const visit = (from?: BehaviourState): void => {
-    for (const { values } of explorer.successorsOf(from).ways) {
+    for (const { values } of explorer.successorsOf(from).steps) {
       const text = values.map(format).join();
       if (known.has(text)) continue;
       known.add(text);
@@ -36,23 +36,26 @@ Small == x < 1000`,
 const ZERO = { values: [0], level: 3 };
 
 it('reports violations and disabled actions; an error hides no other step', () => {
-  const { ways, impossible, errors } = new Explorer(MODEL).successorsOf(ZERO);
-  expect(ways).toMatchObject([
+  const { steps, disabledActions, errors } = new Explorer(MODEL).successorsOf(ZERO);
+  expect(steps).toMatchObject([
     { action: { name: 'Up' }, values: [1] },
     { action: { name: 'Jump' } },
   ]);
-  expect(ways[0]?.violation?.name).toBe('NotOne');
-  expect(ways[1]?.failedConstraint).toBe('Small');
-  expect(impossible).toEqual(['Down']);
+  expect(steps[0]?.violation?.name).toBe('NotOne');
+  expect(steps[1]?.failedConstraint).toBe('Small');
+  expect(disabledActions).toEqual(['Down']);
   expect(errors).toMatchObject([{ place: { line: 9 } }]);
 });
 
 it('a condition finds a state among too many to be listed', () => {
   const explorer = new Explorer(MODEL);
-  expect(explorer.successorsOf(undefined)).toMatchObject({ isCut: true, ways: { length: 200 } });
+  expect(explorer.successorsOf(undefined)).toMatchObject({
+    isTruncated: true,
+    steps: { length: 200 },
+  });
   expect(explorer.successorsOf(undefined, 'x > 998')).toMatchObject({
-    isCut: false,
-    ways: [{ values: [999] }],
+    isTruncated: false,
+    steps: [{ values: [999] }],
   });
   expect(explorer.successorsOf(undefined, 'x').errors[0]?.message).toBe(
     'the condition has to be TRUE or FALSE, not 0',

@@ -21,13 +21,13 @@ import type { Value } from './values/value.ts';
 export type { BehaviourState };
 
 export interface Successors {
-  readonly ways: readonly (Step & StateCheck)[];
+  readonly steps: readonly (Step & StateCheck)[];
   /** The names of the actions that are not enabled for any arguments. */
-  readonly impossible: readonly string[];
+  readonly disabledActions: readonly string[];
   /** Evaluation errors of actions and properties. */
   readonly errors: readonly TlaError[];
   /** Whether the list was truncated. */
-  readonly isCut: boolean;
+  readonly isTruncated: boolean;
 }
 
 /** The list is for a person to read, and an initial predicate can have millions of states. */
@@ -57,38 +57,45 @@ export class Explorer {
     const level = state?.level ?? 0;
     const from = state && this.#rowOf(state.values);
     const condition = this.expression(where);
-    const ways: (Step & StateCheck)[] = [];
+    const steps: (Step & StateCheck)[] = [];
     const errors = new Map<string, TlaError>();
     const recordError = (error: TlaError) =>
       errors.set(`${error.place?.line}:${error.place?.column}`, error);
     const sources = evaluator.stateSourcesOf(from);
-    const impossible = new Set(sources.flatMap((source) => actionInstanceOf(source)?.name ?? []));
+    const disabledActions = new Set(
+      sources.flatMap((source) => actionInstanceOf(source)?.name ?? []),
+    );
     const seen = new Set<string>();
-    let isCut = false;
+    let isTruncated = false;
     evaluator.stats.level = level;
     for (const source of sources) {
       const action = actionInstanceOf(source);
       const error = evaluator.generateStates(source, (row) => {
-        impossible.delete(action?.name ?? '');
+        disabledActions.delete(action?.name ?? '');
         const values = evaluator.valuesOf(row);
         const key = `${action?.name}(${action?.args}) ${row}`;
         if (seen.has(key) || !isTrue(condition({ values, level: level + 1 }))) return 'continue';
-        isCut = ways.length === SUCCESSORS_MAX;
-        if (isCut) return 'stop';
+        isTruncated = steps.length === SUCCESSORS_MAX;
+        if (isTruncated) return 'stop';
         seen.add(key);
         try {
-          ways.push({ action, values, ...evaluator.checkState(from, row) });
+          steps.push({ action, values, ...evaluator.checkState(from, row) });
         } catch (thrown) {
-          ways.push({ action, values });
+          steps.push({ action, values });
           recordError(asTlaError(thrown));
         }
         return 'continue';
       });
       if (error === undefined) continue;
-      impossible.delete(action?.name ?? '');
+      disabledActions.delete(action?.name ?? '');
       recordError(error);
     }
-    return { ways, impossible: [...impossible], errors: [...errors.values()], isCut };
+    return {
+      steps,
+      disabledActions: [...disabledActions],
+      errors: [...errors.values()],
+      isTruncated,
+    };
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * Pairs the end of a fault with its beginning, because "n1 resumes" only puzzles a reader who was not
- * told that n1 was paused. A `heal` has no beginning: it describes the whole network by itself.
+ * Pairs the end of a fault with its beginning, because "n1 resumes" confuses a reader who has not
+ * seen that n1 was paused. A `heal` has no beginning: it describes the whole network by itself.
  */
 import type { TraceEvent } from './event.ts';
 import type { TraceRecord } from './trace.ts';
@@ -11,8 +11,8 @@ const FAULT_KINDS = new Set(['fault', 'crash', 'restart', 'pause', 'resume']);
 export const isFaultOrNote = ({ kind }: TraceRecord) => kind === 'note' || FAULT_KINDS.has(kind);
 
 /**
- * Returns the events that tell how the faults began which `end` ends: the faults themselves, and
- * their annotations. The list is empty if `end` ends nothing.
+ * Returns the start events of the faults that `end` ends, and their annotations. The list is empty
+ * if `end` ends nothing.
  */
 export function beginningsOf(records: readonly TraceRecord[], end: TraceRecord): TraceRecord[] {
   if (end.kind === 'note') return beginningsOfAnnotation(records, end);
@@ -41,8 +41,8 @@ function faultsEndedBy(records: readonly TraceRecord[], end: TraceRecord): Trace
   }
   if (end.facts.fault?.do !== 'mend') return [];
   const changes = earlier.filter(({ facts }) => facts.cuts !== undefined);
-  const mended = (changes.at(-1)?.facts.cuts ?? []).filter((link) => !isCut(link, end.facts));
-  return mended.flatMap(
+  const healedLinks = (changes.at(-1)?.facts.cuts ?? []).filter((link) => !isCut(link, end.facts));
+  return healedLinks.flatMap(
     (link) => changes[changes.findLastIndex(({ facts }) => !isCut(link, facts)) + 1] ?? [],
   );
 }

@@ -125,13 +125,13 @@ function withoutUnpairedEnds(
   story: readonly Candidate[],
   records: readonly TraceRecord[],
 ): Candidate[] {
-  const told = new Set(story.flatMap(({ record, merged }) => [record, ...merged]));
+  const included = new Set(story.flatMap(({ record, merged }) => [record, ...merged]));
   const faultsAndNotes = records.filter(isFaultOrNote);
-  const isLoneEnd = (record: TraceRecord) => {
+  const isUnpairedEnd = (record: TraceRecord) => {
     const beginnings = beginningsOf(faultsAndNotes, record);
-    return beginnings.length > 0 && !beginnings.some((beginning) => told.has(beginning));
+    return beginnings.length > 0 && !beginnings.some((beginning) => included.has(beginning));
   };
-  return story.filter(({ record, merged }) => ![record, ...merged].every(isLoneEnd));
+  return story.filter(({ record, merged }) => ![record, ...merged].every(isUnpairedEnd));
 }
 
 const FREQUENT_KINDS = new Set(['emit', 'drop', 'timeout']);

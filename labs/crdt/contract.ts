@@ -80,14 +80,14 @@ export interface MapLike<State> extends Mergeable<State> {
  * What is published anywhere is delivered within this time by all nodes that run and can reach each
  * other.
  */
-export const SPREAD_MS = 5000;
+export const PROPAGATION_MS = 5000;
 /**
- * Replaces `SPREAD_MS` and `SYNC_MS` while several nodes are down or cut off, as most calls to
+ * Replaces `PROPAGATION_MS` and `SYNC_MS` while several nodes are down or cut off, as most calls to
  * random peers then run into their timeouts.
  */
 export const DEGRADED_MS = 60_000;
 /** A message, or a copy of it, arrives at most this late. */
-export const LATEST_MESSAGE_MS = 5000;
+export const MESSAGE_DELAY_MS_MAX = 5000;
 /**
  * Messages that one node sends per second, requests and replies, on average over 2 s, among up to
  * 32 nodes.
@@ -242,3 +242,9 @@ export interface Reports {
   /** An operation of another replica, or a saved one, was applied here. */
   applies: { readonly id: number; readonly shows: string };
 }
+
+/** @deprecated Use {@link PROPAGATION_MS}. */
+export const SPREAD_MS = PROPAGATION_MS;
+
+/** @deprecated Use {@link MESSAGE_DELAY_MS_MAX}. */
+export const LATEST_MESSAGE_MS = MESSAGE_DELAY_MS_MAX;

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { defineScenarios } from 'faultlab';
-import { type GossipLike, type Reports, SPREAD_MS } from './contract.ts';
+import { type GossipLike, PROPAGATION_MS, type Reports } from './contract.ts';
 
 // The letter of a node says which program it runs: see main.ts.
 export default defineScenarios<{ methods: GossipLike; outputs: Reports }>([
@@ -22,7 +22,7 @@ export default defineScenarios<{ methods: GossipLike; outputs: Reports }>([
       cluster.invoke(g1, 'publish', 'hello');
       cluster.run(3000);
       cluster.heal();
-      cluster.run(SPREAD_MS);
+      cluster.run(PROPAGATION_MS);
       assert.ok(informed.has(g2));
     },
   },

@@ -28,7 +28,7 @@ export const OPERATIONS_MAX = 200;
  * Part B. Beside each member runs a client, which asks only that member. One of these clients has a
  * flaw.
  */
-export interface Bench {
+export interface Harness {
   /**
    * The client at this node performs an operation, and the bench records it. Several may be open at
    * once. A client gives up on a request after a second.
@@ -44,3 +44,6 @@ export interface Bench {
   /** Whether the history so far is not linearizable. */
   isConvicted(): Promise<boolean>;
 }
+
+/** @deprecated Use {@link Harness}. */
+export type Bench = Harness;

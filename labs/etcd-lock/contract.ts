@@ -5,7 +5,7 @@ import type { Listing, WatchEvent } from 'faultlab/etcd';
 export const LOCK_KEY = 'lock';
 
 /** One acquisition of the lock. The grader passes it back to you unchanged. */
-export interface Hold {
+export interface LockHandle {
   /** When this lease ends, the lock is free. */
   readonly lease: string;
   /** Larger than that of every earlier holder. */
@@ -22,3 +22,6 @@ export interface Copy {
   /** The next change: each one once, in etcd's order. */
   apply(event: WatchEvent): Promise<void>;
 }
+
+/** @deprecated Use {@link LockHandle}. */
+export type Hold = LockHandle;

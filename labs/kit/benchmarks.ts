@@ -1,4 +1,6 @@
-/** For benchmarks: an operation that does not end must give no figure. */
+/**
+ * Helpers that abort a benchmark when an operation does not complete, so that it reports no result.
+ */
 import { type Cluster, seconds } from 'faultlab';
 
 export const abandonBenchmark = (cluster: Cluster, evidence: string): never =>

@@ -1,12 +1,12 @@
 /**
  * A state picture of the last calls as bars in time: what each client was asked, its requests and
- * their fates, and on a server each request that it handles, its fsyncs and its crashes. It shows
- * what a timeout hides from a client, and whether a reply left before the fsync had ended.
+ * their outcomes, and on a server each request that it handles, its fsyncs and its crashes. It
+ * shows what a timeout hides from a client, and whether a reply left before the fsync had ended.
  */
 import type { Bar, Bars, StatePicture } from 'faultlab';
 import { formatValue } from './calls.ts';
 
-/** The picture reaches back so many instants at which a bar began or ended. */
+/** How many of the latest start and end times of bars the picture covers. */
 const INSTANTS_MAX = 12;
 const COLOURS = { call: 1, request: 0, fsync: 3, fault: 2 };
 

@@ -105,18 +105,18 @@ interface PictureOptions {
   /** Omits the replies, for methods whose replies carry no information. */
   readonly isOneWay?: boolean;
   /** Reduces arguments and replies to the part that matters. @default the whole value */
-  readonly gist?: (value: unknown, call: Call) => unknown;
+  readonly summarize?: (value: unknown, call: Call) => unknown;
 }
 
 /** Formats the last calls. A broadcast takes one row, as do repeats with the same outcome. */
 export function lastCalls(run: RunState, options: PictureOptions): string[] {
   if (!logOf(run).isRecording) return [];
-  const { title, pick, rowsMax = 6, isOneWay = false, gist = (value) => value } = options;
-  const formatRequest = (call: Call) => `${call.method} ${formatValue(gist(call.args, call))}`;
+  const { title, pick, rowsMax = 6, isOneWay = false, summarize = (value) => value } = options;
+  const formatRequest = (call: Call) => `${call.method} ${formatValue(summarize(call.args, call))}`;
   const formatReply = (call: Call) => {
     if (call.reply === undefined) return 'no reply so far';
     const { body, afterMs } = call.reply;
-    return `${formatValue(gist(body, call))}${afterMs < SLOW_MS ? '' : ` after ${(afterMs / 1000).toFixed(1)} s`}`;
+    return `${formatValue(summarize(body, call))}${afterMs < SLOW_MS ? '' : ` after ${(afterMs / 1000).toFixed(1)} s`}`;
   };
   const picked = callsOf(run).filter(pick);
   const broadcasts = groupConsecutive(

@@ -1,5 +1,5 @@
 /**
- * A swarm for outages whose faults are events of their own world, such as a bad file or a deleted
+ * A swarm for outages whose faults are domain-specific events, such as a bad file or a deleted
  * plan. These may not overlap at will, as the faults of `swarm()` do. So a run is a sequence of
  * episodes, and the lab plays each one and decides how much time it takes.
  */
@@ -23,7 +23,10 @@ export interface EpisodeOptions<C extends Contract, Input extends Episode> {
   end(cluster: Cluster<C>): void;
 }
 
-/** The chance that a run may use a value. One that may use all meets each combination rarely. */
+/**
+ * The chance that a run may use a value. A run that uses all values rarely hits any given
+ * combination.
+ */
 const VALUE_CHANCE = 0.6;
 
 /** Builds a scenario or a hunt: `{ id: 'H1', title, lookAt, needs, ...episodes(options) }`. */

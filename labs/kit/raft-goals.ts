@@ -20,7 +20,7 @@ const stateOf = (cluster: Cluster, node: string): RaftState => Object(cluster.in
 const asAppend = (body: unknown): Append => Object(body);
 const entryCountOf = ({ args }: WireMessage) => asAppend(args).entries?.length ?? 0;
 
-/** Whether the node leads, and each partner has confirmed its log at least up to `index`. */
+/** Whether the node leads, and each peer has confirmed its log at least up to `index`. */
 function isConfirmed(cluster: Cluster, attempt: GoalAttempt, index: number): boolean {
   const { role, term } = stateOf(cluster, attempt.node);
   const confirmations = attempt.delivered.filter((message) => {
@@ -28,8 +28,8 @@ function isConfirmed(cluster: Cluster, attempt: GoalAttempt, index: number): boo
     const isAccepted = message.method === 'appendEntries' && asAppend(message.body).success;
     return isAccepted && sentIn === term && prevLogIndex + entryCountOf(message) >= index;
   });
-  const hasConfirmed = (partner: string) => confirmations.some(({ from }) => from === partner);
-  return role === 'leader' && attempt.partners.every(hasConfirmed);
+  const hasConfirmed = (peer: string) => confirmations.some(({ from }) => from === peer);
+  return role === 'leader' && attempt.peers.every(hasConfirmed);
 }
 
 /** `kinds` are the kinds of nodes that run Raft, and `logParts` the parts that have a log. */
@@ -42,10 +42,10 @@ export function raftGoals(kinds: readonly string[], logParts?: readonly string[]
     elect: {
       text: 'is elected by',
       of: kinds,
-      // A leader that has been deposed does not know it, but a partner with a later term does.
-      isReached(cluster, { node, partners }) {
+      // A leader that has been deposed does not know it, but a peer with a later term does.
+      isReached(cluster, { node, peers }) {
         const { role, term } = stateOf(cluster, node);
-        return role === 'leader' && partners.every((each) => stateOf(cluster, each).term === term);
+        return role === 'leader' && peers.every((each) => stateOf(cluster, each).term === term);
       },
     },
     replicate: {

@@ -1,4 +1,4 @@
-/** The logs of Raft, for the labs that run it. */
+/** Draws the nodes' logs, for the labs that run Raft. */
 import type { Grid, StatePicture } from 'faultlab';
 import { LogPicture } from './log-picture.ts';
 

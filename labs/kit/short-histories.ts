@@ -20,7 +20,7 @@ export type HistoryStep<Operation> = { readonly replica: number } & (
 
 export type ShortHistory<Operation> = readonly HistoryStep<Operation>[];
 
-/** A history has exactly so many steps of each kind, on at most so many replicas. */
+/** A history has exactly this many steps of each kind, on at most this many replicas. */
 export interface HistoryScope {
   readonly replicas: number;
   readonly operations: number;

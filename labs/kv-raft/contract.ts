@@ -43,7 +43,7 @@ export interface KvRpcs {
 /**
  * How far a server has applied the log, how many keys its `dump` has there, and a digest of them.
  */
-export interface Reached {
+export interface AppliedState {
   readonly index: LogIndex;
   readonly keys: number;
   readonly digest: number;
@@ -51,8 +51,8 @@ export interface Reached {
 
 /** What `main.ts` reports: after each entry, and after each snapshot that was restored. */
 export interface KvOutputs {
-  applied: Reached;
-  restored: Reached;
+  applied: AppliedState;
+  restored: AppliedState;
 }
 
 export type KvContext = NodeContext<KvRpcs, KvOutputs>;
@@ -117,3 +117,6 @@ export interface Kv {
   /** True if the key held `from` and now holds `to`. */
   cas(key: string, from: string, to: string): Promise<boolean>;
 }
+
+/** @deprecated Use {@link AppliedState}. */
+export type Reached = AppliedState;

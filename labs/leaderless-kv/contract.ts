@@ -18,18 +18,23 @@ export const OWNERS = 3;
 export type Level = 'one' | 'quorum' | 'all' | 'sloppy';
 
 /** The number of nodes that must answer at each level: R for a get, and W for a put. */
-export const NEEDED: Readonly<Record<Level, number>> = { one: 1, quorum: 2, all: 3, sloppy: 2 };
+export const REPLIES_NEEDED: Readonly<Record<Level, number>> = {
+  one: 1,
+  quorum: 2,
+  all: 3,
+  sloppy: 2,
+};
 
 /** Every call resolves within this time, with success or without. */
 export const ANSWER_MS = 2000;
 /** After a put or a get has succeeded, owners are brought up to date within this time. */
-export const SPREAD_MS = 300;
+export const PROPAGATION_MS = 300;
 /** Handoff and anti-entropy have this long, once the faults are over. */
 export const SETTLE_MS = 10_000;
 /** An owner that comes back was away for this long at most. */
-export const AWAY_MS = 10_000;
+export const OUTAGE_MS = 10_000;
 /** This long after all owners have its delete, no node stores a key. */
-export const FORGET_MS = 60_000;
+export const TOMBSTONE_GC_MS = 60_000;
 /** The most characters that a context may have after any number of fault-free puts. */
 export const CONTEXT_MAX = 400;
 /** The most that a node may send on average while no copies differ. */
@@ -117,3 +122,15 @@ export function hash(text: string): number {
   bits = imul(bits ^ (bits >>> 13), 0xc2b2ae35);
   return (bits ^ (bits >>> 16)) >>> 0;
 }
+
+/** @deprecated Use {@link OUTAGE_MS}. */
+export const AWAY_MS = OUTAGE_MS;
+
+/** @deprecated Use {@link TOMBSTONE_GC_MS}. */
+export const FORGET_MS = TOMBSTONE_GC_MS;
+
+/** @deprecated Use {@link PROPAGATION_MS}. */
+export const SPREAD_MS = PROPAGATION_MS;
+
+/** @deprecated Use {@link REPLIES_NEEDED}. */
+export const NEEDED = REPLIES_NEEDED;

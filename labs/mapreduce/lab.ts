@@ -11,7 +11,7 @@ import { outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
 import { phases } from './scenarios/a-phases.ts';
 import { leases } from './scenarios/b-leases.ts';
-import { worstMoments } from './scenarios/b-worst-moments.ts';
+import { targetedFaults } from './scenarios/b-targeted-faults.ts';
 import { races } from './scenarios/c-races.ts';
 import { zombies } from './scenarios/c-zombies.ts';
 import { restarts } from './scenarios/d-restarts.ts';
@@ -45,7 +45,7 @@ export default defineLab({
       id: 'B',
       title: 'Crashes and lost disks',
       needs: ['A'],
-      scenarios: [...leases, ...worstMoments],
+      scenarios: [...leases, ...targetedFaults],
     },
     { id: 'C', title: 'Zombies and stragglers', needs: ['B'], scenarios: [...zombies, ...races] },
     { id: 'D', title: 'The coordinator restarts', needs: ['C'], scenarios: restarts },

@@ -8,7 +8,7 @@ import type { NodeContext, NodeId, RpcMethods } from 'faultlab/node';
 // ── Part A: a detector ───────────────────────────────────────────────────────────────────────────
 
 /** A node whose suspicion is at this level or above counts as dead: one number for every link. */
-export const DEAD_AT = 8;
+export const PHI_THRESHOLD = 8;
 
 /**
  * Judges by heartbeats alone whether nodes are still there. It sends nothing. Its time is that of
@@ -27,7 +27,7 @@ export interface DetectorLike {
   heartbeat(from: NodeId): void;
   /**
    * How much the silence of a watched node speaks against it by now: 0 for nothing, and
-   * {@link DEAD_AT} for enough. Asking changes nothing.
+   * {@link PHI_THRESHOLD} for enough. Asking changes nothing.
    */
   suspicion(of: NodeId): number;
 }
@@ -35,14 +35,14 @@ export interface DetectorLike {
 // ── Parts B and C: a member of a group ───────────────────────────────────────────────────────────
 
 /** After a change, all members that run agree again within this time on which members are alive. */
-export const AGREE_MS = 12_000;
+export const CONVERGE_MS = 12_000;
 /**
  * The same within each part, after the network is cut in parts: few members may have many deaths to
  * find.
  */
-export const AGREE_APART_MS = 24_000;
+export const CONVERGE_PARTITIONED_MS = 24_000;
 /** A member that says nothing for no longer than this is not declared dead. */
-export const PATIENCE_MS = 1200;
+export const TOLERATED_SILENCE_MS = 1200;
 /**
  * Messages that one member sends per second, requests and replies, on average over some seconds.
  */
@@ -90,3 +90,15 @@ export interface MemberLike {
  * name it has heard.
  */
 export type MemberContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, MemberOutputs>;
+
+/** @deprecated Use {@link TOLERATED_SILENCE_MS}. */
+export const PATIENCE_MS = TOLERATED_SILENCE_MS;
+
+/** @deprecated Use {@link PHI_THRESHOLD}. */
+export const DEAD_AT = PHI_THRESHOLD;
+
+/** @deprecated Use {@link CONVERGE_MS}. */
+export const AGREE_MS = CONVERGE_MS;
+
+/** @deprecated Use {@link CONVERGE_PARTITIONED_MS}. */
+export const AGREE_APART_MS = CONVERGE_PARTITIONED_MS;

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { defineScenarios } from 'faultlab';
-import { AGREE_MS, type MemberOutputs, type MemberState } from './contract.ts';
+import { CONVERGE_MS, type MemberOutputs, type MemberState } from './contract.ts';
 
 export default defineScenarios<{ outputs: MemberOutputs }>([
   {
@@ -19,10 +19,10 @@ export default defineScenarios<{ outputs: MemberOutputs }>([
       });
       cluster.run(3000);
       cluster.crash(n2);
-      cluster.run(AGREE_MS);
+      cluster.run(CONVERGE_MS);
       assert.equal(state, 'dead');
       cluster.restart(n2);
-      cluster.run(AGREE_MS);
+      cluster.run(CONVERGE_MS);
       assert.equal(state, 'alive');
     },
   },

@@ -81,7 +81,7 @@ export const replicasIn = (peers: readonly NodeId[]) => peers.filter((id) => id.
  * One value on the disk of a node, as JSON. A crash leaves the old one or the new one, never a
  * mixture.
  */
-export interface Memory<Saved> {
+export interface StableStorage<Saved> {
   /** What an earlier life left; undefined if there is nothing. */
   readonly found: Saved | undefined;
   /** Takes a copy at once. Resolves when it, or a later one, is durable. Calls may overlap. */
@@ -122,3 +122,6 @@ export interface ReplicaLike {
   /** Changes nothing. Further fields are shown in replays. */
   inspect(): ReplicaState;
 }
+
+/** @deprecated Use {@link StableStorage}. */
+export type Memory<Saved> = StableStorage<Saved>;

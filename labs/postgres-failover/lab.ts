@@ -1,4 +1,7 @@
-/** A controller for each machine: lease, promotion, fence, rejoin. */
+/**
+ * The lab on automatic failover: a controller on each machine handles the lease, promotion, fencing
+ * and rejoining.
+ */
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import lease from './scenarios/a-lease.ts';

@@ -210,16 +210,16 @@ export type TransactionOperation =
  * Who asks, and a number that grows with each operation of that client. It is the same in each
  * attempt.
  */
-export interface Numbered {
+export interface RequestId {
   readonly client: NodeId;
   readonly seq: number;
 }
 
-export interface ControlArgs extends Numbered {
+export interface ControlArgs extends RequestId {
   readonly operation: Change | Query;
 }
 
-export interface RequestArgs extends Numbered {
+export interface RequestArgs extends RequestId {
   readonly operation: Operation;
   /** Part E. The wall clock of the client when it sent this attempt, in milliseconds since 1970. */
   readonly nowMs?: number;
@@ -347,7 +347,7 @@ export interface ShardServer extends StateMachine {
   dump(): Readonly<Record<string, string>>;
 }
 
-export interface Surroundings {
+export interface ServerOptions {
   /** The group that this replica belongs to. */
   readonly group: GroupId;
   readonly controllers: readonly NodeId[];
@@ -427,3 +427,9 @@ export interface TransactionalKv {
    */
   transact(steps: readonly Step[]): Promise<Committed>;
 }
+
+/** @deprecated Use {@link ServerOptions}. */
+export type Surroundings = ServerOptions;
+
+/** @deprecated Use {@link RequestId}. */
+export type Numbered = RequestId;

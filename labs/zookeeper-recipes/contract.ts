@@ -15,7 +15,7 @@ export interface Network {
 }
 
 /** One acquisition of the lock. The grader passes it back to you unchanged. */
-export interface Hold {
+export interface LockHandle {
   /** The znode that stands for it. */
   readonly path: string;
   /** The fencing token: a positive integer, larger than that of every earlier holder. */
@@ -34,3 +34,6 @@ export interface Storage {
   /** Replaces the object if it still has this version, and says whether it did. */
   compareAndSet(version: number, next: StoredValue): Promise<boolean>;
 }
+
+/** @deprecated Use {@link LockHandle}. */
+export type Hold = LockHandle;

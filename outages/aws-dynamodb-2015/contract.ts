@@ -67,7 +67,7 @@ export interface Question {
 }
 
 /** One thing that happens to the region, from `atMs` until `forMs` later. Virtual time. */
-export type Disturbance =
+export type FaultEvent =
   /** This share of the storage servers, 0 … 1, loses its network. */
   | {
       readonly do: 'cut-network';
@@ -86,4 +86,7 @@ export type Disturbance =
     };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

@@ -88,7 +88,7 @@ export interface Dns {
 }
 
 /** One thing that happens to the control plane. Virtual time. */
-export type Disturbance =
+export type FaultEvent =
   /**
    * From `atMs` on: as soon as this enactor, 1 … 3, has changed `afterChanges` endpoints to a plan,
    * its process stops. It continues from where it stopped, at the moment when all endpoints have a
@@ -114,4 +114,7 @@ export type Disturbance =
   | { readonly do: 'delete-plan'; readonly atMs: number };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

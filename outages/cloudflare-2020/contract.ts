@@ -1,7 +1,7 @@
 /**
- * The contract of the outage: the members of a store that agree by Raft, what the rules of their
- * elections see and can do, and what a trigger may contain. This file is given: the grader uses its
- * own copy. Names are those of Figure 2 of "In Search of an Understandable Consensus Algorithm
+ * The contract of the outage: the RPCs of a Raft-based store, the interface between a member and
+ * its election rules, and what a trigger may contain. This file is given: the grader uses its own
+ * copy. Names are those of Figure 2 of "In Search of an Understandable Consensus Algorithm
  * (Extended Version)".
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
@@ -73,7 +73,7 @@ export type MemberContext = NodeContext<MemberRpcs, MemberOutputs>;
 export type DatabaseContext = NodeContext<MemberRpcs, DatabaseOutputs>;
 
 /** What `Election` in `election.ts` sees of its member, as of now, and can do. */
-export interface Self {
+export interface MemberHandle {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
   /** How many members are a majority, this one included. */
@@ -106,13 +106,16 @@ export interface Self {
 export interface Rules {
   /** The range, in ms, from which each election timeout is drawn; a leader sends every 100 ms. */
   readonly timeoutMs: readonly [number, number];
-  /** A timeout has passed with no word from a leader and no vote given; the next one has begun. */
+  /**
+   * Called after an election timeout with no leader heard and no vote granted. The timer has
+   * already restarted.
+   */
   onTimeout(): void;
-  /** False: a request for a vote is left unread, and so is its term. */
+  /** Return false to ignore a vote request, including its term. */
   considers(args: RequestVoteArgs, from: NodeId): boolean;
   /** On a leader, every 100 ms, before it sends. */
   onHeartbeat(): void;
-  /** What `ask` of a peer resolves to there. */
+  /** Handles a peer's `ask`, which resolves to the result. */
   answer(question: unknown, from: NodeId): unknown;
 }
 
@@ -120,7 +123,7 @@ export interface Rules {
  * One thing that happens, from `atMs` until `forMs` later. Virtual time. Members are given by
  * number.
  */
-export type Disturbance =
+export type FaultEvent =
   /** The switch drops what goes from `n<a>` to `n<b>` and back. */
   | {
       readonly do: 'cut';
@@ -137,4 +140,10 @@ export type Disturbance =
   | { readonly do: 'slow'; readonly byMs: number; readonly atMs: number; readonly forMs: number };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
+
+/** @deprecated Use {@link MemberHandle}. */
+export type Self = MemberHandle;
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

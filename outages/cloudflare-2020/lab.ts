@@ -1,6 +1,6 @@
 /**
- * Cloudflare, 2 November 2020, in miniature: a switch half fails, and a store elects leaders
- * without end.
+ * Cloudflare, 2 November 2020, in miniature: a partial switch failure causes endless leader
+ * elections.
  */
 import { defineOutage } from 'faultlab';
 import { seedsFor } from '../../labs/kit/cases.ts';
@@ -13,9 +13,9 @@ import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
   bareMajority,
-  deafLeader,
   failedCandidate,
   formerLeaderNeeded,
+  leaderInboundCut,
   leadersDie,
   longestLogIsOld,
   lossyNetwork,
@@ -33,7 +33,7 @@ import {
   TOPOLOGY_GROUPS,
 } from './scenarios/f-topologies.ts';
 import { hunts } from './scenarios/h-episodes.ts';
-import { everyLinkCounts, nobodyLeadsForLong } from './scenarios/r-reproduce.ts';
+import { leaderChurn, triggerIsMinimal } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<PartialPartitionContract>({
   slug: 'cloudflare-2020',
@@ -69,7 +69,7 @@ export default defineOutage<PartialPartitionContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who does not hear the leader?',
-      run: nobodyLeadsForLong,
+      run: leaderChurn,
     },
     {
       id: 'R2',
@@ -78,7 +78,7 @@ export default defineOutage<PartialPartitionContract>({
       nodes: NODES,
       seeds: LONG_RUN_SEEDS,
       lookAt: 'which of your dead links does nobody miss?',
-      run: everyLinkCounts,
+      run: triggerIsMinimal,
     },
   ],
   fix: [
@@ -116,7 +116,7 @@ export default defineOutage<PartialPartitionContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does a leader know that its followers do not?',
-      run: deafLeader,
+      run: leaderInboundCut,
     },
     {
       id: 'F5',

@@ -97,7 +97,7 @@ export interface Fleet {
 }
 
 /** One thing that happens to the network. Virtual time. */
-export type Disturbance =
+export type FaultEvent =
   /**
    * From `atMs` on, one shard after another, `everyMs` apart, is given new permissions, until
    * `shards` of ten have them. The query of the generator then finds each feature there twice: once
@@ -117,7 +117,10 @@ export type Disturbance =
   | { readonly do: 'stop-generator'; readonly atMs: number; readonly forMs: number };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
 
 /** @deprecated Use {@link EdgeDisk}. */
 export type Kept = EdgeDisk;
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

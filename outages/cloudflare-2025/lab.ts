@@ -1,6 +1,4 @@
-/**
- * Cloudflare, 18 November 2025, in miniature: a generated file that nobody expected to be wrong.
- */
+/** Cloudflare, 18 November 2025, in miniature: an oversized generated file crashes every edge. */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
 import { clauses } from './checks/clauses.ts';
@@ -12,7 +10,7 @@ import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
   detectsNewBots,
-  judgesByEffect,
+  distinguishesBadFiles,
   survivesBadFiles,
   survivesDuplicates,
   survivesEveryBadFile,
@@ -20,7 +18,7 @@ import {
   survivesRestarts,
 } from './scenarios/f-fix.ts';
 import { anyFaults, hunts } from './scenarios/h-swarm.ts';
-import { flapsThenStaysDown, oldFileHelps } from './scenarios/r-reproduce.ts';
+import { flapsThenStaysDown, rollbackRecovers } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<FeatureFileContract>({
   slug: 'cloudflare-2025',
@@ -65,7 +63,7 @@ export default defineOutage<FeatureFileContract>({
       nodes: NETWORK,
       seeds: REPRODUCE_SEEDS,
       lookAt: 'what is broken: the edges, or what they are given?',
-      run: oldFileHelps,
+      run: rollbackRecovers,
     },
   ],
   fix: [
@@ -133,7 +131,7 @@ export default defineOutage<FeatureFileContract>({
       nodes: NETWORK,
       seeds: SCRIPTED_SEEDS,
       lookAt: 'by what do you tell a bad file from one that is only unusual?',
-      run: judgesByEffect,
+      run: distinguishesBadFiles,
     },
     {
       id: 'F9',

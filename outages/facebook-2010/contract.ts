@@ -65,8 +65,8 @@ export interface Cache {
   set(key: string, value: Value): Promise<void>;
   remove(key: string): Promise<void>;
   /**
-   * True for the first to ask, false for all others until `forMs` have passed since. You choose
-   * what a name means.
+   * Takes a lease: true for the first caller, and false for all others until `forMs` have passed.
+   * You choose what a name means.
    */
   claim(name: string, forMs: number): Promise<boolean>;
 }
@@ -81,7 +81,7 @@ export interface Store {
 }
 
 /** One thing that happens to the site, from `atMs` on. Virtual time. */
-export type Disturbance =
+export type FaultEvent =
   /**
    * Somebody changes a value, in the database and in the cache, into one that is not valid. `forMs`
    * later it is corrected in both.
@@ -102,4 +102,7 @@ export type Disturbance =
     };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

@@ -1,9 +1,9 @@
-/** Facebook, 23 September 2010, in miniature: a cache that is kept empty by those who repair it. */
+/** Facebook, 23 September 2010, in miniature: a cache stampede that sustains itself. */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { CLAUSES } from './checks/clauses.ts';
-import { ENVELOPE, MORE_SERVERS, SLOW_DATABASE, USUAL } from './checks/envelope.ts';
+import { DEFAULT_SITE, ENVELOPE, MORE_SERVERS, SLOW_DATABASE } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, VARIED_SEEDS } from './checks/seeds.ts';
 import { makeKeys } from './checks/site.ts';
 import type { CacheRepairContract } from './checks/types.ts';
@@ -26,7 +26,7 @@ import {
 import { hunts } from './scenarios/h-episodes.ts';
 import { capacityAloneFails, recoversWithoutVisitors, staysDown } from './scenarios/r-reproduce.ts';
 
-const SITE = USUAL.nodes;
+const SITE = DEFAULT_SITE.nodes;
 
 export default defineOutage<CacheRepairContract>({
   slug: 'facebook-2010',

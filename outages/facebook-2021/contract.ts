@@ -46,7 +46,7 @@ export interface Site extends View {
 }
 
 /** One thing that happens, from `atMs` on. Virtual time. */
-export type Disturbance =
+export type FaultEvent =
   /**
    * A command takes the links of this share of the sites out of the backbone, until people repair
    * it.
@@ -75,4 +75,7 @@ export type Disturbance =
     };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

@@ -13,7 +13,7 @@ import { questions } from './feedback/questions.ts';
 import {
   aloneAmongSilentPeers,
   atTheLimits,
-  fewWithdraw,
+  minorityWithdraws,
   normalOperation,
   peersChange,
   survivesCommand,
@@ -22,7 +22,7 @@ import {
   withSilentPeers,
 } from './scenarios/f-fix.ts';
 import { anyFaults, hunts } from './scenarios/h-swarm.ts';
-import { allWithdraw, toolsAreGone } from './scenarios/r-reproduce.ts';
+import { allWithdraw, needsOnSiteRepair } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<BackboneContract>({
   slug: 'facebook-2021',
@@ -61,7 +61,7 @@ export default defineOutage<BackboneContract>({
       nodes: SITES,
       seeds: REPRODUCE_SEEDS,
       lookAt: 'what do the people who repair the backbone need?',
-      run: toolsAreGone,
+      run: needsOnSiteRepair,
     },
   ],
   fix: [
@@ -90,7 +90,7 @@ export default defineOutage<BackboneContract>({
       nodes: SITES,
       seeds: SCRIPTED_SEEDS,
       lookAt: 'what is withdrawing for?',
-      run: fewWithdraw(0),
+      run: minorityWithdraws(0),
     },
     {
       id: 'F4',
@@ -98,7 +98,7 @@ export default defineOutage<BackboneContract>({
       points: 6,
       nodes: SITES,
       lookAt: 'how many others must be cut off, too, before the cause is not this site?',
-      run: fewWithdraw(0.4),
+      run: minorityWithdraws(0.4),
     },
     {
       id: 'F5',

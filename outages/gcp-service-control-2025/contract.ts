@@ -66,7 +66,7 @@ export interface Region {
 }
 
 /** One thing that happens to the region. Virtual time. */
-export type Disturbance =
+export type FaultEvent =
   /** A policy with blank fields is in the datastore, until somebody takes it out. */
   | { readonly do: 'blank-policy'; readonly atMs: number; readonly forMs: number }
   /** This share of the tasks is restarted at once, 0 … 1. */
@@ -75,4 +75,7 @@ export type Disturbance =
   | { readonly do: 'stop-datastore'; readonly atMs: number; readonly forMs: number };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

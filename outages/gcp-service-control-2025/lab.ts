@@ -1,11 +1,11 @@
 /**
- * Google Cloud's Service Control, 12 June 2025, in miniature: poison data, and the herd after it.
+ * Google Cloud's Service Control, 12 June 2025, in miniature: poison data, then a thundering herd.
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { CLAUSES } from './checks/clauses.ts';
-import { ENVELOPE, LARGE, SLOW, USUAL } from './checks/envelope.ts';
+import { DEFAULT_REGION, ENVELOPE, LARGE_REGION, SLOW_REGION } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { ServiceControlContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -23,7 +23,7 @@ import { CRASH_SERIES, manyCrashes, manyPolicies, POLICY_SERIES } from './scenar
 import { hunts } from './scenarios/h-episodes.ts';
 import { staysDown, throttled } from './scenarios/r-reproduce.ts';
 
-const REGION = USUAL.nodes;
+const REGION = DEFAULT_REGION.nodes;
 
 export default defineOutage<ServiceControlContract>({
   slug: 'gcp-service-control-2025',
@@ -88,10 +88,10 @@ export default defineOutage<ServiceControlContract>({
       id: 'F3',
       title: 'a region of 250 tasks is back within 320 s',
       points: 6,
-      nodes: LARGE.nodes,
+      nodes: LARGE_REGION.nodes,
       lookAt:
         'which constant in your repair is a number of tasks, or a time that all of them need?',
-      run: recoversFromCrash(LARGE),
+      run: recoversFromCrash(LARGE_REGION),
     },
     {
       id: 'F4',
@@ -99,7 +99,7 @@ export default defineOutage<ServiceControlContract>({
       points: 6,
       nodes: REGION,
       lookAt: 'which constant in your repair is really the time a read takes?',
-      run: recoversFromCrash(SLOW),
+      run: recoversFromCrash(SLOW_REGION),
     },
     {
       id: 'F5',

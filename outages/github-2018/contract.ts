@@ -37,7 +37,7 @@ export interface Status {
 
 export interface DatabaseRpcs {
   /**
-   * Called by an application. Refused unless the database is the primary, and may still believe so.
+   * Called by an application. Refused unless the database is the primary and its lease is valid.
    */
   write(args: { readonly id: string }): { readonly ok: boolean; readonly epoch: Epoch };
   /** What comes after a position, as long as the entry before it is the same here. */
@@ -104,8 +104,8 @@ export interface Fleet {
    */
   promote(name: NodeId): Promise<boolean>;
   /**
-   * Gives people the writes of a diverged database that the primary lacks. They will bring them
-   * back in. Resolves to the number of writes, or to undefined when a database did not answer.
+   * Saves the writes of a diverged database that the primary lacks, for operators to reconcile.
+   * Resolves to the number of writes, or to undefined when a database did not answer.
    */
   setAside(name: NodeId): Promise<number | undefined>;
   /**
@@ -116,7 +116,7 @@ export interface Fleet {
 }
 
 /** One thing that happens, from `atMs` until `forMs` later. Virtual time. */
-export type Disturbance =
+export type FaultEvent =
   /** The data centre in the East cannot be reached from outside; within it everything works. */
   | { readonly do: 'cut-east'; readonly atMs: number; readonly forMs: number }
   /** Everything in the East hangs, and continues later from where it stopped. */
@@ -127,7 +127,10 @@ export type Disturbance =
   | { readonly do: 'cut-controller'; readonly atMs: number; readonly forMs: number };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
 
 /** @deprecated Use {@link DatabaseView}. */
 export type Seen = DatabaseView;
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

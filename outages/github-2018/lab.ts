@@ -1,4 +1,4 @@
-/** GitHub, 21 October 2018, in miniature: a failover across regions, and no way back. */
+/** GitHub, 21 October 2018, in miniature: a cross-region failover causes split brain. */
 import { defineOutage } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
@@ -19,7 +19,7 @@ import {
   survivesCut,
 } from './scenarios/f-fix.ts';
 import { anyFaults, hunts } from './scenarios/h-swarm.ts';
-import { noWayBack, repairedByHand } from './scenarios/r-reproduce.ts';
+import { regionsDiverge, repairedByHand } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<RegionFailoverContract>({
   slug: 'github-2018',
@@ -55,7 +55,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who was promoted, and who did not know?',
-      run: noWayBack,
+      run: regionsDiverge,
     },
     {
       id: 'R2',

@@ -1,12 +1,13 @@
-/** What your runbook and the grader agree on. This file is given: the grader uses its own copy. */
+/**
+ * The types that your runbook and the grader share. This file is given: the grader uses its own
+ * copy.
+ */
 
 /** Part R: what happens on the day, one after the other. */
 export type Trigger = readonly Event[];
 
 export type Event =
-  /**
-   * Spam, and a job that deletes a user with all that is theirs: this many megabytes are written.
-   */
+  /** Spam, and a job that deletes a user and all their data: this many megabytes are written. */
   | { readonly do: 'load'; readonly megabytes: number }
   /** The nightly backup runs: on an application server, or on the host of the primary. */
   | { readonly do: 'backup-on-app' | 'backup-on-db' }

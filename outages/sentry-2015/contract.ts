@@ -1,4 +1,7 @@
-/** What your runbook and the grader agree on. This file is given: the grader uses its own copy. */
+/**
+ * The types that your runbook and the grader share. This file is given: the grader uses its own
+ * copy.
+ */
 
 /** Part R: what has happened to the database, one after the other. */
 export type Trigger = readonly Event[];

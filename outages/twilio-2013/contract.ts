@@ -89,7 +89,7 @@ export interface Billing {
 }
 
 /** One thing that happens, from `atMs` until `forMs` later. Virtual time. */
-export type Disturbance =
+export type FaultEvent =
   /**
    * The store is restarted, and until somebody corrects its configuration and restarts it once more
    * it has loaded its file (`loads: 1`) or nothing (0), and can be written (`writable: 1`) or not
@@ -115,4 +115,7 @@ export type Disturbance =
   | { readonly do: 'crash-workers'; readonly atMs: number; readonly forMs: number };
 
 /** What `trigger.ts` exports. */
-export type Trigger = readonly Disturbance[];
+export type Trigger = readonly FaultEvent[];
+
+/** @deprecated Use {@link FaultEvent}. */
+export type Disturbance = FaultEvent;

@@ -1,6 +1,6 @@
 /**
- * Twilio's billing, 18 July 2013, in miniature: a store that answers wrongly, and a charge without
- * a key.
+ * Twilio's billing, 18 July 2013, in miniature: wrong balances, and charges without an idempotency
+ * key.
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
@@ -13,9 +13,9 @@ import { questions } from './feedback/questions.ts';
 import {
   answersLost,
   chargesLate,
-  faultsReturn,
   gatewayIsSilent,
   normalOperation,
+  recurringFaults,
   restartsBetweenSteps,
   restartsEmpty,
   restartsWithStaleData,
@@ -173,7 +173,7 @@ export default defineOutage<BillingContract>({
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'what does your code still remember of an earlier fault?',
-      run: faultsReturn,
+      run: recurringFaults,
     },
     {
       id: 'F12',

@@ -1,6 +1,6 @@
 /**
- * `.ci/passed.json` has, for each deep suite, the fingerprint with which it last passed and how
- * long that took.
+ * Reads and writes `.ci/passed.json`, which has, for each deep suite, the fingerprint with which it
+ * last passed and how long that took.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { writeAtomically } from '../../grader/os/files.ts';

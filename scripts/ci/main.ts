@@ -1,6 +1,6 @@
 /**
- * All that must hold before a change lands; `.ci/run` and the GitHub workflow call it.
- * CONTRIBUTING.md explains it.
+ * The entry point of CI, which runs the checks that gate a change; `.ci/run` and the GitHub
+ * workflow call it. CONTRIBUTING.md explains it.
  *
  *     npm run ci                         the fixed jobs, the deep suites that are due, then fresh seeds
  *     npm run ci -- --list               which deep suites are due

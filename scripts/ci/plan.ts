@@ -117,10 +117,10 @@ function contractSuite(lab: Lab): Suite {
 }
 
 /** One seed of this lab costs as much as five of any other. */
-const isCostly = ({ slug }: Lab) => slug === 'sharded-kv';
+const isSlow = ({ slug }: Lab) => slug === 'sharded-kv';
 
 function soundnessSuite(lab: Lab): Suite {
-  const seeds = isCostly(lab) ? '--seeds 1 --reference 2' : '--seeds 5 --reference 30';
+  const seeds = isSlow(lab) ? '--seeds 1 --reference 2' : '--seeds 5 --reference 30';
   const command = npm('soundness', `--lab ${lab.slug} ${seeds}`);
   return {
     name: `${lab.slug}:variants`,

@@ -50,8 +50,8 @@ export async function retryServerJobs(
   const final: JobResult[] = [];
   for (const result of results) {
     const { job, status } = result;
-    const deservesRetry = status === 'failed' && job.lane === 'servers' && leftMs(job) > 0;
-    const second = deservesRetry ? await run(job, leftMs(job)) : undefined;
+    const shouldRetry = status === 'failed' && job.lane === 'servers' && leftMs(job) > 0;
+    const second = shouldRetry ? await run(job, leftMs(job)) : undefined;
     final.push(
       second && second.status !== 'out of time' ? { ...second, wasRetried: true } : result,
     );

@@ -1,4 +1,6 @@
-/** The last lines of a run: each failure, each suite that is still due, and the count. */
+/**
+ * The summary at the end of a CI run: each failure, each suite that is still due, and the count.
+ */
 import { wrap } from '../../grader/results/text.ts';
 import type { JobResult } from './job.ts';
 

@@ -1,4 +1,7 @@
-/** The references of `faultlab/node`, of `Cluster` and of `faultlab`, from their doc comments. */
+/**
+ * Generates the API references of `faultlab/node`, of `Cluster` and of `faultlab`, from their doc
+ * comments.
+ */
 import { join, relative } from 'node:path';
 import { codeBlock, table } from '../../cli/authoring/markdown.ts';
 import { ROOT } from '../../grader/os/root.ts';

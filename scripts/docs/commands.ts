@@ -1,4 +1,4 @@
-/** The reference of all commands: the help that `lab` derives from their declarations. */
+/** Generates the command reference from the help that `lab` derives from their declarations. */
 
 import { cell, codeBlock, table } from '../../cli/authoring/markdown.ts';
 import { collectDeclarations, main } from '../../cli/main.ts';

@@ -1,4 +1,4 @@
-/** The reference of Faultlab's own environment variables. The source decides which there are. */
+/** Generates the reference of Faultlab's environment variables, found by searching the source. */
 import { execFileSync } from 'node:child_process';
 import { table } from '../../cli/authoring/markdown.ts';
 import { ROOT } from '../../grader/os/root.ts';

@@ -12,11 +12,11 @@ import { EVENTS_MAX } from '../../grader/sim/simulation.ts';
 import { LIMITS } from '../../grader/submission/collect.ts';
 import { ZIP_LIMITS } from '../../grader/submission/unpack.ts';
 import {
-  BREAKS,
   CASES,
-  ESCAPED,
+  ESCAPE_ATTEMPTS,
   type ExpectedOutcome,
-  OTHERS,
+  OTHER_CASES,
+  SELF_DESTRUCTIVE_ATTEMPTS,
 } from '../../grader/testdata/hostile/cases.ts';
 
 export const isolationBlocks: Blocks = {
@@ -65,9 +65,18 @@ function hostileTable(level: Isolation): string {
     return 'the run fails';
   };
   const rows = [
-    ...CASES.map(({ does, end }) => ({ from: 'home', cells: [does, describeOutcome(end)] })),
-    ...ESCAPED.map(({ does, from }) => ({ from, cells: [does, 'is denied'] })),
-    ...BREAKS.map(({ does }) => ({ from: 'official', cells: [does, 'the run fails'] })),
+    ...CASES.map(({ description, expected }) => ({
+      from: 'home',
+      cells: [description, describeOutcome(expected)],
+    })),
+    ...ESCAPE_ATTEMPTS.map(({ description, from }) => ({
+      from,
+      cells: [description, 'is denied'],
+    })),
+    ...SELF_DESTRUCTIVE_ATTEMPTS.map(({ description }) => ({
+      from: 'official',
+      cells: [description, 'the run fails'],
+    })),
   ].filter(({ from }) => from === level);
   return table(
     ['A submission that …', 'Result'],
@@ -78,5 +87,5 @@ function hostileTable(level: Isolation): string {
 const otherDefencesTable = () =>
   table(
     ['A submission that …', 'Answer'],
-    OTHERS.map(({ does, ends }) => [does, ends].map(cell)),
+    OTHER_CASES.map(({ description, outcome }) => [description, outcome].map(cell)),
   );

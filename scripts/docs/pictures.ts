@@ -1,6 +1,6 @@
 /**
- * The pictures of the manual: pages of runs of mutants, as `lab view` writes them, opened in
- * Chromium. Run `npm run pictures` after a change to the page.
+ * Takes the manual's screenshots in Chromium, of the `lab view` pages of failing mutants. Run `npm
+ * run pictures` after a change to the page.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts'
 const BYTES_MAX = 200_000;
 const SIZE = { width: 1280, height: 720 };
 
-interface Picture {
+interface Screenshot {
   readonly name: string;
   /** Lab, scenario, mutant. */
   readonly of: readonly [string, string, string];
@@ -20,7 +20,7 @@ interface Picture {
   readonly keys?: readonly string[];
 }
 
-const PICTURES: readonly Picture[] = [
+const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'figure-8', of: ['raft', 'B4', 'commits-old-term-entries'], colorScheme: 'light' },
   { name: 'stale-read', of: ['replicated-kv', 'C4', 'get-not-confirmed'], colorScheme: 'light' },
   { name: 'lost-reply', of: ['payments', 'A3', 'retries-without-a-key'], colorScheme: 'light' },
@@ -30,7 +30,7 @@ async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
   const browser = await launch();
   try {
-    for (const { name, of, colorScheme, keys = [] } of PICTURES) {
+    for (const { name, of, colorScheme, keys = [] } of SCREENSHOTS) {
       const [lab, scenario, mutant] = of;
       const page = join(folder, `${name}.html`);
       const args = ['bin/lab.mjs', 'view', lab, scenario, '--mutant', mutant, '--out', page];

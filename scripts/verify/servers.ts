@@ -1,7 +1,7 @@
 /**
- * The contract of the labs on real servers: the reference and its variants pass, the skeleton and
- * no-op programs earn nothing, every mutant is killed by the scenario that it names, every clause
- * catches a mutant, and no cluster is left behind.
+ * Verifies the labs on real servers: the reference and its variants pass, the skeleton and no-op
+ * programs earn nothing, every mutant is killed by the scenario that it names, every clause catches
+ * a mutant, and no cluster is left behind.
  *
  *     npm run servers [-- --lab SLUG --system NAME --only reference,variants,skeleton,no-op,mutants]
  *

@@ -1,7 +1,7 @@
 /**
- * No scenario and no hunt may fail a correct submission. Runs the reference solutions and their
- * variants with many seeds, and exits with 1 if a run fails or is undecided, except where a variant
- * says that it may fail.
+ * Checks that no scenario or hunt fails a correct submission. Runs the reference solutions and
+ * their variants with many seeds, and exits with 1 if a run fails or is undecided, except where a
+ * variant says that it may fail.
  *
  *     npm run soundness [-- --lab SLUG --seeds 50 --reference 1000 --first-seed 1 --scenario ID,ID]
  *

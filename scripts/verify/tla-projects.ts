@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type CheckSummary, check } from '../../grader/tla/check.ts';
 import { TlaError } from '../../grader/tla/errors.ts';
-import { cutAtDepth, modelAt } from '../../grader/tla/testing/models.ts';
+import { modelAt, withDepthLimit } from '../../grader/tla/testing/models.ts';
 import { runTlc } from '../../grader/tla/testing/run-tlc.ts';
 import { summaryOf } from '../../grader/tla/tlc/summary.ts';
 
@@ -44,7 +44,7 @@ for (const model of models) {
   const probe = checkOrRefuse(whole, { limits: { statesMax: STATES_MAX } });
   // The level at which the probe has stopped is incomplete.
   const depth = (probe?.depth ?? 1) - (probe?.outcome.kind === 'undecided' ? 1 : 0);
-  const sources = cutAtDepth(whole, Math.max(1, depth));
+  const sources = withDepthLimit(whole, Math.max(1, depth));
   const ours = answerOf(checkOrRefuse(sources));
   const summary = summaryOf(runTlc(sources, resolve(dirname(path))), sources);
   const theirs = summary === undefined ? 'ended without a verdict' : answerOf(summary);

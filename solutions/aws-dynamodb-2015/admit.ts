@@ -1,7 +1,7 @@
 /**
- * Which questions the metadata service answers. An answer to a server that has stopped waiting is
- * wasted work, so such questions are dropped. That also bounds the queue to what can be answered in
- * time, whatever an answer costs.
+ * Admission control for the metadata service. Answering a server that has timed out is wasted work,
+ * so expired requests are dropped. That also bounds the queue to what can be answered in time,
+ * whatever an answer costs.
  */
 import type { Question } from './contract.ts';
 

@@ -4,16 +4,16 @@
  * §6.2). Each rule needs the other: with pre-vote alone, a leader that cannot commit is never
  * replaced.
  */
-import type { LogEnd, RequestVoteArgs, Rules, Self } from './contract.ts';
+import type { LogEnd, MemberHandle, RequestVoteArgs, Rules } from './contract.ts';
 
 const SILENT_MS = 1000;
 const QUORUM_MS = 1500;
 
 export class Election implements Rules {
   readonly timeoutMs: readonly [number, number] = [1000, 2000];
-  readonly #self: Self;
+  readonly #self: MemberHandle;
 
-  constructor(self: Self) {
+  constructor(self: MemberHandle) {
     this.#self = self;
   }
 

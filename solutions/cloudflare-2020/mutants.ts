@@ -34,7 +34,7 @@ const timeouts = (range: string) => ({
   replace: `= ${range};`,
 });
 
-const FIELD_DECLARATION = 'readonly #self: Self;';
+const FIELD_DECLARATION = 'readonly #self: MemberHandle;';
 const COUNT_VOTE = 'if (wouldVote === true) votes++;';
 const VOTES = 'let votes = 1;';
 

@@ -8,7 +8,7 @@ const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
 const CONSIDERS_BODY = 'return true;\n  }\n\n  onHeartbeat';
 const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);';
 
-const FIELD_DECLARATION = 'readonly #self: Self;';
+const FIELD_DECLARATION = 'readonly #self: MemberHandle;';
 const RESIGN = 'if (answering.length + 1 < majority) this.#self.resign();';
 const COUNT_VOTE = 'if (wouldVote === true) votes++;';
 const TIMEOUT = '= [1000, 2000];';

@@ -1,4 +1,7 @@
-/** n3 is left behind from the start. Each experiment asks it something that the client cannot check. */
+/**
+ * Experiments that isolate n3 from the start, and then make a stale read there that the client
+ * cannot detect.
+ */
 import { type Experiment, read, write } from './contract.ts';
 
 const withoutN3 = (

@@ -1,4 +1,4 @@
-/** Short forms for operations, and long experiments out of short ones. */
+/** Helpers that build operations, and concatenate experiments. */
 import type { Action, ClientName, Experiment, NodeName, Operation } from './contract.ts';
 
 /** Longer than a client waits, and than a write takes to reach all nodes. */

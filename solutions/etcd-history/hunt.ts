@@ -1,9 +1,9 @@
 /** Three small experiments, each tried on each client, with a fresh key every time. */
 import type { EtcdCluster } from 'faultlab/etcd';
-import type { Bench } from './contract.ts';
+import type { Harness } from './contract.ts';
 
 interface Trial {
-  readonly bench: Bench;
+  readonly bench: Harness;
   readonly suspect: string;
   readonly other: string;
   readonly key: string;
@@ -13,7 +13,7 @@ interface Trial {
 const ROUNDS = 3;
 const WRITE_TRIES = 10;
 
-export async function hunt(cluster: EtcdCluster, bench: Bench): Promise<void> {
+export async function hunt(cluster: EtcdCluster, bench: Harness): Promise<void> {
   const names = cluster.nodes.map(({ name }) => name);
   let count = 0;
   for (let round = 0; round < ROUNDS; round++) {

@@ -3,7 +3,7 @@
  * token with each write.
  */
 import { type EtcdCluster, EtcdError, sleep } from 'faultlab/etcd';
-import { type Hold, LOCK_KEY } from './contract.ts';
+import { LOCK_KEY, type LockHandle } from './contract.ts';
 
 export { mirror } from './mirror.ts';
 
@@ -28,7 +28,7 @@ export async function acquire(
   cluster: EtcdCluster,
   name: string,
   ttlSeconds: number,
-): Promise<Hold | undefined> {
+): Promise<LockHandle | undefined> {
   const node = cluster.node(name);
   const lease = await retry(() => node.grant(ttlSeconds));
   const isFree = { key: LOCK_KEY, createRevision: 0 };
@@ -42,7 +42,11 @@ export async function acquire(
   return undefined;
 }
 
-export async function renew(cluster: EtcdCluster, name: string, hold: Hold): Promise<boolean> {
+export async function renew(
+  cluster: EtcdCluster,
+  name: string,
+  hold: LockHandle,
+): Promise<boolean> {
   const ttlSeconds = await retry(() => cluster.node(name).keepAlive(hold.lease));
   return ttlSeconds > 0;
 }
@@ -50,7 +54,7 @@ export async function renew(cluster: EtcdCluster, name: string, hold: Hold): Pro
 export async function write(
   cluster: EtcdCluster,
   name: string,
-  hold: Hold,
+  hold: LockHandle,
   key: string,
   value: string,
 ): Promise<boolean> {
@@ -59,6 +63,6 @@ export async function write(
   return (await retry(() => cluster.node(name).txn(fenced))).succeeded;
 }
 
-export async function release(cluster: EtcdCluster, name: string, hold: Hold): Promise<void> {
+export async function release(cluster: EtcdCluster, name: string, hold: LockHandle): Promise<void> {
   await retry(() => cluster.node(name).revoke(hold.lease)).catch(ignoreExpiredLease);
 }

@@ -1,4 +1,4 @@
-/** Problems inside the database files, which Raft does not see. */
+/** Handles corruption and a full quota: problems in the database files that Raft does not see. */
 import { type EtcdError, type EtcdNode, until } from 'faultlab/etcd';
 import { QUOTA_BYTES } from './contract.ts';
 import { retry, statusOf, waitUntilServing } from './retry.ts';

@@ -22,12 +22,12 @@ export class Advertising {
       this.#failed = 0;
       this.#site.advertise();
     } else if (++this.#failed >= FAILED_MAX) {
-      if (await this.#isOneOfFew()) this.#site.withdraw();
+      if (await this.#isInMinority()) this.#site.withdraw();
       else this.#site.advertise();
     }
   }
 
-  async #isOneOfFew(): Promise<boolean> {
+  async #isInMinority(): Promise<boolean> {
     const answers = await Promise.all(this.#site.others.map((other) => this.#site.ask(other)));
     const views = answers.filter((view) => view !== undefined);
     const cutOff = views.filter(({ reached }) => reached === 0);

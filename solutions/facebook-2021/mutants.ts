@@ -8,7 +8,7 @@ const mutateTrigger = mutantsIn('trigger.ts');
 const COMMAND = "{ do: 'run-command', share: 1, atMs: 60_000 }";
 
 const mutate = mutantsIn('advertise.ts');
-const WITHDRAW_DECISION = `if (await this.#isOneOfFew()) this.#site.withdraw();
+const WITHDRAW_DECISION = `if (await this.#isInMinority()) this.#site.withdraw();
       else this.#site.advertise();`;
 const MINORITY_CHECK = 'return cutOff.length < PANIC_SHARE * views.length;';
 
@@ -55,7 +55,7 @@ export default defineMutants([
     bug: 'A site always stays: visitors come to sites that cannot serve them.',
     killedBy: 'F3',
     find: WITHDRAW_DECISION,
-    replace: 'void this.#isOneOfFew;',
+    replace: 'void this.#isInMinority;',
     common: true,
   }),
   mutate('waits-five-minutes', {
@@ -69,7 +69,7 @@ export default defineMutants([
     bug: 'A site that reaches no data centre asks no other site, and waits for a minute before it withdraws.',
     killedBy: 'F1',
     find: WITHDRAW_DECISION,
-    replace: 'if (this.#failed >= 9) this.#site.withdraw();\n      void this.#isOneOfFew;',
+    replace: 'if (this.#failed >= 9) this.#site.withdraw();\n      void this.#isInMinority;',
     common: true,
     shown: true,
   }),
@@ -77,7 +77,7 @@ export default defineMutants([
     bug: 'A site that has withdrawn asks nobody any more, until it reaches a data centre again.',
     killedBy: 'F2',
     find: WITHDRAW_DECISION,
-    replace: 'if (this.#site.isAdvertised && (await this.#isOneOfFew())) this.#site.withdraw();',
+    replace: 'if (this.#site.isAdvertised && (await this.#isInMinority())) this.#site.withdraw();',
     common: true,
   }),
   mutate('one-tells-for-all', {
@@ -119,7 +119,7 @@ export default defineMutants([
     killedBy: 'F7',
     find: 'if (this.#site.reached > 0) {',
     replace:
-      'const isOneOfFew = await this.#isOneOfFew();\n    if (this.#site.reached > 0 || isOneOfFew === undefined) {',
+      'const isInMinority = await this.#isInMinority();\n    if (this.#site.reached > 0 || isInMinority === undefined) {',
   }),
   mutate('never-comes-back', {
     bug: 'A site that reaches a data centre again stays withdrawn.',
@@ -206,7 +206,7 @@ export default defineMutants([
         file: 'advertise.ts',
         find: WITHDRAW_DECISION,
         replace:
-          'this.#stays ||= !(await this.#isOneOfFew());\nif (this.#stays) this.#site.advertise();\nelse this.#site.withdraw();',
+          'this.#stays ||= !(await this.#isInMinority());\nif (this.#stays) this.#site.advertise();\nelse this.#site.withdraw();',
       },
     ],
   },

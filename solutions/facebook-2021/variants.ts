@@ -5,7 +5,7 @@ import { fromIndependent } from '../edits.ts';
 const edit = (find: string, replace: string) => ({ file: 'advertise.ts', find, replace });
 
 const MINORITY_CHECK = 'return cutOff.length < PANIC_SHARE * views.length;';
-const WITHDRAW_DECISION = `if (await this.#isOneOfFew()) this.#site.withdraw();
+const WITHDRAW_DECISION = `if (await this.#isInMinority()) this.#site.withdraw();
       else this.#site.advertise();`;
 
 const variants: readonly Variant[] = [
@@ -40,7 +40,7 @@ const variants: readonly Variant[] = [
     edit: [
       edit(
         WITHDRAW_DECISION,
-        'const isOneOfFew = await this.#isOneOfFew();\n      if (!isOneOfFew) this.#site.advertise();\n      else if (this.#failed >= FAILED_MAX + 2) this.#site.withdraw();',
+        'const isInMinority = await this.#isInMinority();\n      if (!isInMinority) this.#site.advertise();\n      else if (this.#failed >= FAILED_MAX + 2) this.#site.withdraw();',
       ),
     ],
   },

@@ -1,6 +1,6 @@
 /**
- * Judges requests by their policies. Policies are untrusted input: an invalid one is ignored, and
- * its previous version stays in force. Without any version, the check fails open.
+ * Checks requests against quotas. Policies are untrusted input: an invalid one is ignored, and its
+ * previous version stays in force. Without any version, the check fails open.
  */
 import type { Policy, Request } from './contract.ts';
 

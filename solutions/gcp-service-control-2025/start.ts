@@ -1,5 +1,5 @@
 /**
- * When a task begins to start: when the datastore says so. A task that is refused asks again after a
+ * A task restarts only when the datastore admits it. A task that is refused asks again after a
  * random pause, and asking is cheap.
  */
 import { RpcError, sleep } from 'faultlab/node';

@@ -1,13 +1,13 @@
 /**
- * Which database is the primary. Within a region failover is quick, because the primary's
- * neighbours confirm that it is gone. Across regions silence proves nothing, so the controller
- * waits longer than partitions usually last, and by then the lease of a primary that is only cut
- * off has expired. The writes that it took until then are set aside before it rejoins.
+ * The repaired failover policy. Within a region failover is quick, because the primary's neighbours
+ * confirm that it is gone. Across regions silence proves nothing, so the controller waits longer
+ * than partitions usually last, and by then the lease of a primary that is only cut off has
+ * expired. The writes that it took until then are set aside before it rejoins.
  */
 import type { DatabaseView, Fleet, View } from './contract.ts';
 
-const GONE_IN_REGION_MS = 10_000;
-const GONE_ACROSS_MS = 120_000;
+const LOCAL_FAILOVER_MS = 10_000;
+const WAN_FAILOVER_MS = 120_000;
 const ANSWERS_MS = 2500;
 
 export class Failover {
@@ -28,7 +28,7 @@ export class Failover {
     const goneMs = goneForMs(primary, answering);
     const neighbours = answering.filter(({ region }) => region === primary.region);
     const candidates = neighbours.length > 0 ? neighbours : answering;
-    if (goneMs < (neighbours.length > 0 ? GONE_IN_REGION_MS : GONE_ACROSS_MS)) return;
+    if (goneMs < (neighbours.length > 0 ? LOCAL_FAILOVER_MS : WAN_FAILOVER_MS)) return;
     const [best] = candidates
       .filter(({ isDiverged }) => !isDiverged)
       .sort((a, b) => b.position - a.position);

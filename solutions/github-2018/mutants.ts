@@ -9,8 +9,8 @@ const CUT = "{ do: 'cut-east', atMs: 60_000, forMs: 43_000 }";
 
 const mutate = mutantsIn('failover.ts');
 const LEASE = 'readonly leaseMs: number | undefined = 60_000;';
-const CROSS_REGION_TIMEOUT = 'const GONE_ACROSS_MS = 120_000;';
-const IN_REGION_TIMEOUT = 'const GONE_IN_REGION_MS = 10_000;';
+const CROSS_REGION_TIMEOUT = 'const WAN_FAILOVER_MS = 120_000;';
+const IN_REGION_TIMEOUT = 'const LOCAL_FAILOVER_MS = 10_000;';
 
 const FIELD_DECLARATION = 'readonly #fleet: Fleet;';
 const FIND_NEIGHBOURS =
@@ -64,7 +64,7 @@ export default defineMutants([
       {
         file: 'failover.ts',
         find: CROSS_REGION_TIMEOUT,
-        replace: 'const GONE_ACROSS_MS = 10_000;',
+        replace: 'const WAN_FAILOVER_MS = 10_000;',
       },
     ],
   },
@@ -77,7 +77,7 @@ export default defineMutants([
       {
         file: 'failover.ts',
         find: CROSS_REGION_TIMEOUT,
-        replace: 'const GONE_ACROSS_MS = 60_000;',
+        replace: 'const WAN_FAILOVER_MS = 60_000;',
       },
       { file: 'failover.ts', find: LEASE, replace: LEASE.replace('60_000', '50_000') },
     ],
@@ -86,7 +86,7 @@ export default defineMutants([
     bug: 'Every failover waits for two minutes, even one within a region.',
     killedBy: 'F3',
     find: IN_REGION_TIMEOUT,
-    replace: 'const GONE_IN_REGION_MS = 120_000;',
+    replace: 'const LOCAL_FAILOVER_MS = 120_000;',
     common: true,
   }),
   mutate('most-writes-anywhere', {
@@ -276,7 +276,7 @@ export default defineMutants([
       {
         file: 'failover.ts',
         find: CROSS_REGION_TIMEOUT,
-        replace: 'const GONE_ACROSS_MS = 220_000;',
+        replace: 'const WAN_FAILOVER_MS = 220_000;',
       },
     ],
   },

@@ -5,7 +5,7 @@ import { fromIndependent } from '../edits.ts';
 const edit = (find: string, replace: string) => ({ file: 'failover.ts', find, replace });
 
 const LEASE = 'readonly leaseMs: number | undefined = 60_000;';
-const CROSS_REGION_TIMEOUT = 'const GONE_ACROSS_MS = 120_000;';
+const CROSS_REGION_TIMEOUT = 'const WAN_FAILOVER_MS = 120_000;';
 const LOOK_SIGNATURE = 'async look({ primary, replicas }: View): Promise<void> {';
 const FIELD_DECLARATION = 'readonly #fleet: Fleet;';
 
@@ -14,7 +14,7 @@ const variants: readonly Variant[] = [
     name: 'longer',
     what: 'Another region takes over after 170 s, and a primary stops after 100.',
     edit: [
-      edit(CROSS_REGION_TIMEOUT, 'const GONE_ACROSS_MS = 170_000;'),
+      edit(CROSS_REGION_TIMEOUT, 'const WAN_FAILOVER_MS = 170_000;'),
       edit(LEASE, LEASE.replace('60', '100')),
     ],
   },
@@ -45,7 +45,7 @@ const variants: readonly Variant[] = [
     edit: [
       edit(
         'const candidates = neighbours.length > 0 ? neighbours : answering;',
-        'const candidates = neighbours.length > 0 ? neighbours : answering;\n    if (neighbours.length === 1 && goneMs < 2 * GONE_IN_REGION_MS) return;',
+        'const candidates = neighbours.length > 0 ? neighbours : answering;\n    if (neighbours.length === 1 && goneMs < 2 * LOCAL_FAILOVER_MS) return;',
       ),
     ],
   },

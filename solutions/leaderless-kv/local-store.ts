@@ -1,11 +1,18 @@
 /** The copies that one node stores. A copy of a key that the node does not own is a hint. */
 import type { NodeId } from 'faultlab/node';
-import { AWAY_MS, OWNERS, type RingLike, SETTLE_MS, type Storage, type Table } from './contract.ts';
+import {
+  OUTAGE_MS,
+  OWNERS,
+  type RingLike,
+  SETTLE_MS,
+  type Storage,
+  type Table,
+} from './contract.ts';
 import { applyPut, type Copy, EMPTY, merge, type VersionVector, versionOf } from './copy.ts';
 import { MerkleTree } from './merkle-tree.ts';
 
 /** Long enough to reach an owner that was away, allowing for clock skew. */
-const HINT_TTL_MS = AWAY_MS + SETTLE_MS + 2000;
+const HINT_TTL_MS = OUTAGE_MS + SETTLE_MS + 2000;
 /**
  * The last owner to learn of a delete may have just sent the old value to a fallback node, and the
  * tombstone must outlive that hint.

@@ -101,7 +101,7 @@ export default defineMutants([
   replica('needs-all-owners', {
     killedBy: 'B2',
     bug: 'A quorum call fails if any owner is missing.',
-    find: '=== NEEDED[level]',
+    find: '=== REPLIES_NEEDED[level]',
     replace: "=== (level === 'one' ? 1 : OWNERS)",
   }),
   replica('timeout-is-ok', {
@@ -308,7 +308,7 @@ export default defineMutants([
         file: 'replica.ts',
         find: 'const answer = await ask(node);',
         replace:
-          'const again = setTimeout(() => ask(node).then((late) => late && ++count === NEEDED[level] && resolve(answers)), 450);\nconst answer = await ask(node);\nclearTimeout(again);',
+          'const again = setTimeout(() => ask(node).then((late) => late && ++count === REPLIES_NEEDED[level] && resolve(answers)), 450);\nconst answer = await ask(node);\nclearTimeout(again);',
       },
       { file: 'replica.ts', find: 'answers.size ===', replace: '++count ===' },
       { file: 'replica.ts', find: 'TIMEOUT_MS = 250', replace: 'TIMEOUT_MS = 1100' },
@@ -589,7 +589,7 @@ export default defineMutants([
     bug: 'Stand-ins are asked after 100 ms, when slow owners may still answer.',
     find: 'void Promise.all(list',
     replace:
-      'setTimeout(() => answers.size < NEEDED[level] && fallbacks.forEach(async (node) => { const answer = await ask(node); if (answer !== undefined && answers.set(node, answer).size === NEEDED[level]) resolve(answers); }), 100);\nvoid Promise.all(list',
+      'setTimeout(() => answers.size < REPLIES_NEEDED[level] && fallbacks.forEach(async (node) => { const answer = await ask(node); if (answer !== undefined && answers.set(node, answer).size === REPLIES_NEEDED[level]) resolve(answers); }), 100);\nvoid Promise.all(list',
   }),
   replica('few-hints-a-round', {
     killedBy: 'C8',
@@ -749,7 +749,7 @@ export default defineMutants([
     killedBy: 'E2',
     bug: 'A tombstone expires before an owner has to be back.',
     find: '2 * HINT_TTL_MS',
-    replace: 'AWAY_MS / 2',
+    replace: 'OUTAGE_MS / 2',
   }),
   store('tombstone-stays', {
     killedBy: 'E2',
@@ -917,13 +917,13 @@ export default defineMutants([
     edit: [
       {
         file: 'replica.ts',
-        find: 'if (answers.size === NEEDED[level]) resolve(answers);',
+        find: 'if (answers.size === REPLIES_NEEDED[level]) resolve(answers);',
         replace: '',
       },
       {
         file: 'replica.ts',
         find: 'resolve(undefined)',
-        replace: 'resolve(answers.size >= NEEDED[level] ? answers : undefined)',
+        replace: 'resolve(answers.size >= REPLIES_NEEDED[level] ? answers : undefined)',
       },
     ],
   },

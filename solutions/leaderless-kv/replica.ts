@@ -6,9 +6,9 @@ import type { NodeId } from 'faultlab/node';
 import {
   type GetResult,
   type Level,
-  NEEDED,
   OWNERS,
   type PutResult,
+  REPLIES_NEEDED,
   type ReplicaLike,
   type ReplicaNode,
   type RingLike,
@@ -97,7 +97,7 @@ export default class Replica implements ReplicaLike {
         const answer = await ask(node);
         if (answer === undefined) return tryNode(fallbacks.shift());
         answers.set(node, answer);
-        if (answers.size === NEEDED[level]) resolve(answers);
+        if (answers.size === REPLIES_NEEDED[level]) resolve(answers);
       };
       void Promise.all(list.slice(0, OWNERS).map(tryNode)).then(() => resolve(undefined));
     });

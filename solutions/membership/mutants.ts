@@ -52,7 +52,7 @@ export default defineMutants([
     replace: 'const WINDOW = 1_000_000;',
   }),
   detector('no-deviation', {
-    bug: 'The formula divides by the standard deviation, which is 0 for a regular heart.',
+    bug: 'The formula divides by the standard deviation, which is 0 for a regular sender.',
     killedBy: 'A3',
     common: true,
     find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',

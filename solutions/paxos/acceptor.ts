@@ -6,13 +6,13 @@ import {
   type Ballot,
   type Context,
   isBelow,
-  type Memory,
   NO_BALLOT,
   type Prepare,
   type Promised,
   type Proposal,
   type Refusal,
   type Slot,
+  type StableStorage,
 } from './contract.ts';
 
 interface Saved {
@@ -21,7 +21,7 @@ interface Saved {
 }
 
 export default class Acceptor {
-  readonly #memory: Memory<Saved>;
+  readonly #memory: StableStorage<Saved>;
   /** Never below the ballot of anything in `#accepted`. */
   #promised: Ballot;
   /** At most one for each slot. */
@@ -29,7 +29,7 @@ export default class Acceptor {
   /** It need not survive a crash, because leaders repeat `forget`. */
   #forgottenBelow: Slot = 0;
 
-  constructor(node: Context, memory: Memory<Saved>) {
+  constructor(node: Context, memory: StableStorage<Saved>) {
     this.#memory = memory;
     this.#promised = memory.found?.promised ?? NO_BALLOT;
     this.#accepted = memory.found?.accepted ?? [];

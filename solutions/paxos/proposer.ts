@@ -1,7 +1,7 @@
 /** A proposer of one value (§2.2): one attempt after another, until one gets through both phases. */
 import { sleep } from 'faultlab/node';
 import { Attempt } from './attempt.ts';
-import type { Context, Memory, ProposerLike, Value } from './contract.ts';
+import type { Context, ProposerLike, StableStorage, Value } from './contract.ts';
 
 /**
  * Several times the length of both phases, so that one of the duelling proposers finishes (§2.4).
@@ -11,9 +11,9 @@ const BACK_OFF_MS = 500;
 export default class Proposer implements ProposerLike {
   readonly #node: Context;
   /** The highest round that this node has used (§2.5). */
-  readonly #memory: Memory<number>;
+  readonly #memory: StableStorage<number>;
 
-  constructor(node: Context, memory: Memory<number>) {
+  constructor(node: Context, memory: StableStorage<number>) {
     this.#node = node;
     this.#memory = memory;
   }

@@ -9,13 +9,13 @@ import {
   acceptorsIn,
   type Ballot,
   isBelow,
-  type Memory,
   NO_BALLOT,
   type Outputs,
   type ReplicaLike,
   type ReplicaState,
   replicasIn,
   type Slot,
+  type StableStorage,
   type Value,
 } from './contract.ts';
 
@@ -46,7 +46,7 @@ interface Saved {
 
 export default class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: Memory<Saved>;
+  readonly #memory: StableStorage<Saved>;
   /** The highest round that this replica has used or seen. */
   #round: number;
   /** The applied values. The first `#durable` slots are on the disk. */
@@ -64,7 +64,7 @@ export default class Replica implements ReplicaLike {
   #nextSlot: Slot = 0;
   #reads: { readonly slots: number; readonly answer: (slots: number | null) => void }[] = [];
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: Memory<Saved>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<Saved>) {
     this.#node = node;
     this.#memory = memory;
     this.#round = memory.found?.round ?? 0;

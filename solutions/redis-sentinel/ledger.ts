@@ -1,4 +1,7 @@
-/** A client that says ok only when two machines have the entry, and fail only when none can have it. */
+/**
+ * A client that returns `ok` only when two machines have the entry, and `fail` only when none can
+ * have it.
+ */
 import type { RedisCluster, RedisError, RedisSession } from 'faultlab/redis';
 import { LEDGER, type Outcome } from './contract.ts';
 import { masterOf } from './sentinels.ts';

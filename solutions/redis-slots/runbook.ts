@@ -1,4 +1,4 @@
-/** Every repair finishes a move, in the direction in which it was begun. */
+/** Repairs interrupted slot migrations by completing them, and retires nodes. */
 import { type RedisCluster, slotOf } from 'faultlab/redis-cluster';
 import { execute } from './client.ts';
 import { COMPLAINTS } from './contract.ts';

@@ -15,7 +15,7 @@ import type {
 import { VIEW_SERVICE } from './contract.ts';
 
 /** How long a client looks for a primary before it says that there is none. */
-const PATIENCE_MS = 2500;
+const RETRY_FOR_MS = 2500;
 const PUT_TIMEOUT_MS = 800;
 const GET_TIMEOUT_MS = 500;
 const PAUSE_MS = 40;
@@ -33,7 +33,7 @@ export default class Client implements ClientLike {
   /** @see ClientLike.put */
   async put(key: string, value: string): Promise<PutResult> {
     const timeoutMs = PUT_TIMEOUT_MS;
-    const endMs = performance.now() + PATIENCE_MS;
+    const endMs = performance.now() + RETRY_FOR_MS;
     while (performance.now() < endMs) {
       const view = await this.#currentView();
       let reply: PutReply | undefined;
@@ -55,7 +55,7 @@ export default class Client implements ClientLike {
   /** @see ClientLike.get */
   async get(key: string): Promise<ReadResult> {
     const timeoutMs = GET_TIMEOUT_MS;
-    const endMs = performance.now() + PATIENCE_MS;
+    const endMs = performance.now() + RETRY_FOR_MS;
     while (performance.now() < endMs) {
       const view = await this.#currentView();
       let reply: GetReply | undefined;

@@ -3,7 +3,7 @@
  * index. An appended entry overwrites the one at its index and all after it, so the file needs no
  * truncation record.
  */
-import type { Entry, LogIndex, Place, Snapshot } from './contract.ts';
+import type { Entry, LogIndex, LogPosition, Snapshot } from './contract.ts';
 
 /** A record on disk: an entry, a snapshot, or the epoch that the replica has promised. */
 export type Item = Entry | { readonly snapshot: Snapshot } | { readonly promised: number };
@@ -12,7 +12,7 @@ export class Log {
   base: Snapshot = { index: 0, epoch: 0, values: {} };
   #entries: Entry[] = [];
 
-  get last(): Place {
+  get last(): LogPosition {
     return this.#entries.at(-1) ?? this.base;
   }
 
@@ -21,11 +21,11 @@ export class Log {
   }
 
   /** Whether this log has an entry with this index and epoch. False for compacted entries. */
-  has({ index, epoch }: Place): boolean {
+  has({ index, epoch }: LogPosition): boolean {
     return (index === this.base.index ? this.base : this.at(index))?.epoch === epoch;
   }
 
-  positionAt(index: LogIndex): Place {
+  positionAt(index: LogIndex): LogPosition {
     const { index: i, epoch } = this.at(index) ?? this.base;
     return { index: i, epoch };
   }

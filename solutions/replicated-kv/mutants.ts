@@ -625,9 +625,9 @@ export default defineMutants([
   client('copy-of-its-own', {
     bug: 'The client says ok to each put, and sends it to nobody.',
     killedBy: 'B6',
-    find: '    const endMs = performance.now() + PATIENCE_MS;\n    while (performance.now() < endMs) {\n      const view = await this.#currentView();\n      let reply: PutReply',
+    find: '    const endMs = performance.now() + RETRY_FOR_MS;\n    while (performance.now() < endMs) {\n      const view = await this.#currentView();\n      let reply: PutReply',
     replace:
-      '    if (timeoutMs > 0) return { ok: true, version: ++this.#version };\n    const endMs = performance.now() + PATIENCE_MS;\n    while (performance.now() < endMs) {\n      const view = await this.#currentView();\n      let reply: PutReply',
+      '    if (timeoutMs > 0) return { ok: true, version: ++this.#version };\n    const endMs = performance.now() + RETRY_FOR_MS;\n    while (performance.now() < endMs) {\n      const view = await this.#currentView();\n      let reply: PutReply',
   }),
   // ── Sessions ────────────────────────────────────────────────────────────────────────────────
   client('put-not-remembered', {

@@ -4,7 +4,14 @@
  * closed.
  */
 import { type NodeId, sleep } from 'faultlab/node';
-import type { AppendReply, LogIndex, Place, ReplicaContext, Snapshot, View } from './contract.ts';
+import type {
+  AppendReply,
+  LogIndex,
+  LogPosition,
+  ReplicaContext,
+  Snapshot,
+  View,
+} from './contract.ts';
 import type { Log } from './log.ts';
 
 const HEARTBEAT_MS = 50;
@@ -27,7 +34,7 @@ interface Follower {
   /** The follower's log durably matches ours up to this index. */
   match: LogIndex;
   /** An entry that the follower committed in mode `async`, but that is not in our log. */
-  refuted: Place | undefined;
+  refuted: LogPosition | undefined;
   /** The last confirmation round in which the follower accepted us as primary. */
   round: number;
   wake: () => void;

@@ -18,7 +18,7 @@ import type {
   GetReply,
   InstallArgs,
   LogIndex,
-  Place,
+  LogPosition,
   PutArgs,
   PutReply,
   ReadArgs,
@@ -40,7 +40,7 @@ const READ_WAIT_MS = 200;
 const DISK_PAUSE_MS = 20;
 
 /** `refuted` is an entry that the receiver has committed, but that the sender does not have. */
-type Install = InstallArgs & { readonly refuted?: Place | undefined };
+type Install = InstallArgs & { readonly refuted?: LogPosition | undefined };
 
 export default class Replica implements ReplicaLike {
   readonly #node: ReplicaContext;

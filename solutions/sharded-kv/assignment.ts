@@ -7,7 +7,7 @@ type Owners = readonly (GroupId | null)[];
  * Balances the shards, so that groups differ by at most one, and takes only its surplus from each
  * group. Ties are broken by name, never by randomness, a clock or the order of an object's keys.
  */
-export function shareOut(owners: Owners, groups: readonly GroupId[]): Owners {
+export function rebalance(owners: Owners, groups: readonly GroupId[]): Owners {
   const load = (group: GroupId) => owners.filter((owner) => owner === group).length;
   // The fullest groups get the remainder, which saves a move each.
   const byLoad = [...groups].sort((a, b) => load(b) - load(a) || (a < b ? -1 : 1));
@@ -32,14 +32,14 @@ export function next(config: Config, change: Change): Config | undefined {
       const joining = Object.keys(change.groups);
       if (joining.length === 0 || joining.some(isIn)) return undefined;
       const groups = { ...config.groups, ...change.groups };
-      return { ...config, num, groups, shards: shareOut(config.shards, Object.keys(groups)) };
+      return { ...config, num, groups, shards: rebalance(config.shards, Object.keys(groups)) };
     }
     case 'leave': {
       const staying = Object.entries(config.groups).filter(([id]) => !change.groups.includes(id));
       if (change.groups.length === 0 || !change.groups.every(isIn)) return undefined;
       if (staying.length === 0) return undefined;
       const groups = Object.fromEntries(staying);
-      return { ...config, num, groups, shards: shareOut(config.shards, Object.keys(groups)) };
+      return { ...config, num, groups, shards: rebalance(config.shards, Object.keys(groups)) };
     }
     case 'move': {
       const { shard, group } = change;

@@ -28,10 +28,10 @@ import {
   type Replicated,
   type RequestArgs,
   type Result,
+  type ServerOptions,
   type Shard,
   type ShardContext,
   type ShardServer,
-  type Surroundings,
   shardIn,
   TICKS,
   type Timestamp,
@@ -90,7 +90,7 @@ export default class Server implements ShardServer {
   /** Shards whose previous owner still holds its copy. */
   #arrived = new Map<string, Arrival>();
 
-  constructor(node: ShardContext, log: Replicated, { group, controllers }: Surroundings) {
+  constructor(node: ShardContext, log: Replicated, { group, controllers }: ServerOptions) {
     this.#node = node;
     this.#log = log;
     this.#group = group;

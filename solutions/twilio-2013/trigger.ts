@@ -1,4 +1,4 @@
-/** The store comes back without its data, and read-only: it answers every question, and wrongly. */
+/** The store comes back without its data, and read-only: every read returns a wrong balance. */
 import type { Trigger } from './contract.ts';
 
 const trigger: Trigger = [

@@ -1,4 +1,4 @@
-/** Tells the errors that a recipe expects from all others. */
+/** Helpers that ignore or retry expected ZooKeeper errors, and rethrow all others. */
 import { type ErrorCode, ZooKeeperError } from 'faultlab/zookeeper';
 
 export function rethrowUnless(error: unknown, ...expected: ErrorCode[]): undefined {

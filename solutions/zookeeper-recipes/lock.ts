@@ -1,6 +1,6 @@
 /** The ephemeral znode with the lowest sequence number holds the lock. Its czxid is the token. */
 import type { Session, ZooKeeperCluster } from 'faultlab/zookeeper';
-import { type Hold, LOCK, type Storage } from './contract.ts';
+import { LOCK, type LockHandle, type Storage } from './contract.ts';
 import { rethrowUnless, retryOn } from './errors.ts';
 
 const sequenceOf = (path: string) => Number(path.slice(-10));
@@ -10,7 +10,7 @@ async function contenders(session: Session): Promise<string[]> {
   return paths.sort((a, b) => sequenceOf(a) - sequenceOf(b));
 }
 
-async function tryLock(session: Session): Promise<Hold | undefined> {
+async function tryLock(session: Session): Promise<LockHandle | undefined> {
   // The name tells whether a create whose reply was lost has taken effect.
   const prefix = `${LOCK}/${await session.id()}-`;
   const earlier = (await contenders(session)).find((path) => path.startsWith(prefix));
@@ -21,12 +21,12 @@ async function tryLock(session: Session): Promise<Hold | undefined> {
   return undefined;
 }
 
-export function acquire(_: ZooKeeperCluster, session: Session): Promise<Hold | undefined> {
+export function acquire(_: ZooKeeperCluster, session: Session): Promise<LockHandle | undefined> {
   const acquiring = retryOn('connection-loss', () => tryLock(session));
   return acquiring.catch((error) => rethrowUnless(error, 'session-expired'));
 }
 
-export function release(_: ZooKeeperCluster, session: Session, hold: Hold): Promise<void> {
+export function release(_: ZooKeeperCluster, session: Session, hold: LockHandle): Promise<void> {
   const deleting = retryOn('connection-loss', () => session.delete(hold.path));
   return deleting.catch((error) => rethrowUnless(error, 'no-node', 'session-expired'));
 }
@@ -34,7 +34,7 @@ export function release(_: ZooKeeperCluster, session: Session, hold: Hold): Prom
 export async function write(
   _: ZooKeeperCluster,
   _session: Session,
-  hold: Hold,
+  hold: LockHandle,
   storage: Storage,
   value: string,
 ): Promise<boolean> {

@@ -1,12 +1,12 @@
 /**
- * The picture of calls, for traffic that no planted bug makes. `messages.txt` of the labs has the
- * usual cases.
+ * Tests the list of recent calls in a finding, for traffic that no mutant produces. `messages.txt`
+ * of the labs has the usual cases.
  */
 import type { InvariantContext, WireMessage } from 'faultlab';
 import { expect, test } from 'vitest';
 import { callsOf, lastCallsOf, recordCalls } from '../../labs/kit/calls.ts';
 
-function watched() {
+function startRecording() {
   let log: unknown;
   const state = (_name: string, make: () => unknown) => {
     log ??= make();
@@ -15,7 +15,7 @@ function watched() {
   const run = { nowMs: 0, state } as InvariantContext;
   const recorder = recordCalls();
   recorder.onBoot?.('c1', run);
-  /** Returns what delivers its reply. */
+  /** Records a request, and returns a function that delivers its reply. */
   const call = (args: unknown, sizeBytes = 10) => {
     const wire: WireMessage = {
       kind: 'request',
@@ -34,7 +34,7 @@ function watched() {
 }
 
 test('a reply that is late and doubled belongs to its own call', () => {
-  const { run, call } = watched();
+  const { run, call } = startRecording();
   const answer = call({ key: 'a,b' });
   call({ key: 'c' });
   answer(true);
@@ -47,7 +47,7 @@ test('a reply that is late and doubled belongs to its own call', () => {
 });
 
 test('a long value without spaces is cut, and fits the page', () => {
-  const { run, call } = watched();
+  const { run, call } = startRecording();
   call('x'.repeat(5000))(undefined);
   const lines = lastCallsOf(run, 'c1');
   expect(lines.filter((line) => line.length > 78)).toEqual([]);
@@ -55,7 +55,7 @@ test('a long value without spaces is cut, and fits the page', () => {
 });
 
 test('large messages are not kept for long, and the picture does not say that there were none', () => {
-  const { run, call } = watched();
+  const { run, call } = startRecording();
   for (let i = 1; i <= 100; i++) call(i, 1_000_000);
   expect(callsOf(run).length).toBeLessThanOrEqual(4);
   expect(callsOf(run).at(-1)?.args).toBe(100);

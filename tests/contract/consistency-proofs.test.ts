@@ -9,7 +9,7 @@ type Row = [
   values: Record<string, number | null>,
 ];
 
-const oneAfterTheOther = (...rows: Row[]) => ({
+const sequentialHistory = (...rows: Row[]) => ({
   faults: [],
   operations: rows.map(
     ([client, kind, values], i): CompletedOperation => ({
@@ -28,7 +28,7 @@ const oneAfterTheOther = (...rows: Row[]) => ({
 });
 
 test('an effect without its cause', () => {
-  const recorded = oneAfterTheOther(
+  const recorded = sequentialHistory(
     ['c1', 'write', { x: 1 }],
     ['c2', 'read', { x: 1 }],
     ['c2', 'write', { y: 1 }],
@@ -42,7 +42,7 @@ test('an effect without its cause', () => {
 });
 
 test('a value that had been replaced', () => {
-  const recorded = oneAfterTheOther(
+  const recorded = sequentialHistory(
     ['c1', 'write', { x: 1 }],
     ['c2', 'write', { x: 2 }],
     ['c3', 'read', { x: 1 }],

@@ -86,7 +86,7 @@ function randomExperiment(draw: Draw, store: Store): Experiment {
 }
 
 /** One operation at a time, and no faults. */
-const calmExperiment = (draw: Draw, store: Store): Experiment => ({
+const faultFreeExperiment = (draw: Draw, store: Store): Experiment => ({
   operations: randomExperiment(draw, store).operations.map((operation, i) => ({
     ...operation,
     atMs: 40 * i,
@@ -119,14 +119,14 @@ async function record(
   return recorded!;
 }
 
-const breaks = (recorded: ExperimentHistory, claim: Claim) =>
+const violates = (recorded: ExperimentHistory, claim: Claim) =>
   checkClaim(recorded, claim).type === 'broken';
 
-async function expectKept(store: Store, seeds: number): Promise<void> {
+async function expectGuaranteesHold(store: Store, seeds: number): Promise<void> {
   let answered = 0;
   for (let seed = 1; seed <= seeds; seed++) {
     const recorded = await record(store, seed);
-    const broken = store.keeps.filter((claim) => breaks(recorded, claim));
+    const broken = store.keeps.filter((claim) => violates(recorded, claim));
     expect(broken, [`seed ${seed}`, ...formatHistory(recorded)].join('\n')).toEqual([]);
     answered += recorded.operations.filter(isOk).length;
   }
@@ -136,12 +136,12 @@ async function expectKept(store: Store, seeds: number): Promise<void> {
 
 for (const store of [causal, sequential, quorum, leader, ...TRANSACTIONAL.slice(-2)])
   test(`${store.name} keeps its guarantees in a few experiments`, QUICK, () =>
-    expectKept(store, 5),
+    expectGuaranteesHold(store, 5),
   );
 
 for (const store of [...SESSION_STORES, sequential, quorum, leader, ...TRANSACTIONAL]) {
   describe(store.name, LONG, () => {
-    test('keeps its guarantees', () => expectKept(store, SEEDS));
+    test('keeps its guarantees', () => expectGuaranteesHold(store, SEEDS));
 
     test('breaks all others', async () => {
       let unbroken = [...(hasTransactions(store) ? ISOLATIONS : GUARANTEES)].filter(
@@ -149,7 +149,7 @@ for (const store of [...SESSION_STORES, sequential, quorum, leader, ...TRANSACTI
       );
       for (let seed = 1; seed <= 500 && unbroken.length > 0; seed++) {
         const recorded = await record(store, seed);
-        unbroken = unbroken.filter((claim) => !breaks(recorded, claim));
+        unbroken = unbroken.filter((claim) => !violates(recorded, claim));
       }
       expect(unbroken).toEqual([]);
     });
@@ -160,7 +160,7 @@ for (const store of [...SESSION_STORES, sequential, quorum, leader, ...TRANSACTI
 for (const store of [...Object.values(FLAWED), quorum, leader]) {
   test(`${store.name} is linearizable and answers in 30 ms while all is calm`, LONG, async () => {
     for (let seed = 1; seed <= SEEDS / 10; seed++) {
-      const recorded = await record(store, seed, calmExperiment);
+      const recorded = await record(store, seed, faultFreeExperiment);
       expect(checkClaim(recorded, 'linearizable').type).toBe('no-proof');
       expect(
         recorded.operations.filter(

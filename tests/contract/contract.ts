@@ -1,8 +1,8 @@
 /**
- * The contract of every simulated lab: the reference passes, the skeleton fails without a crash,
- * no-op programs earn only what is listed, every mutant is killed by the scenario that it names,
- * and one seed gives one trace. `messages.txt` beside the solution is a snapshot of what a student
- * reads for each mutant and for the skeleton.
+ * The contract tests that every simulated lab must pass: the reference passes, the skeleton fails
+ * without a crash, no-op programs earn only what is listed, every mutant is killed by the scenario
+ * that it names, and one seed gives one trace. `messages.txt` beside the solution is a snapshot of
+ * what a student reads for each mutant and for the skeleton.
  *
  * For a costly lab, `npm test` runs the first scenario of each part. The other tests have the tag
  * `long`.

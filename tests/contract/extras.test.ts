@@ -1,4 +1,4 @@
-/** What a simulated lab offers beside its scenarios: a benchmark, a state picture, an example. */
+/** Tests the extras of each simulated lab: its benchmark, state diagram and example scenarios. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -13,8 +13,11 @@ await contract('membership', { isCostly: true });
 
 const lab = asSimulated(membership);
 
-/** `n1` is cut off while `n3` comes and goes. `n2`, which sleeps through its death, then tells `n1` of it. */
-function tellOfMissedIncarnation(cluster: MembershipCluster): void {
+/**
+ * `n1` is cut off while `n3` restarts and crashes again. `n2` is paused during that crash, and then
+ * gossips the stale incarnation to `n1`.
+ */
+function gossipStaleIncarnation(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   const { n1, n2, n3, n4, n5 } = cluster.ids;
   cluster.run(2000);
@@ -50,7 +53,7 @@ test('the reference takes no old news of an incarnation that it has missed', {
     points: 0,
     lookAt: '',
     nodes: 5,
-    run: tellOfMissedIncarnation,
+    run: gossipStaleIncarnation,
   };
   const verdicts = [];
   for (let seed = 1; seed <= 10; seed++)

@@ -41,7 +41,7 @@ for (const entry of course) {
       expect(new Set(questions.map(({ id }) => id)).size).toBe(questions.length);
       expect(questions.length).toBeGreaterThanOrEqual(6);
       expect(runs.map(({ verdict }) => verdict)).toEqual(runs.map(() => 'passed'));
-      for (const question of questions) expectSound(question);
+      for (const question of questions) expectWellFormed(question);
       const text = questions.map(formatQuestion).join('\n');
       await expect(text).toMatchFileSnapshot(join(solutionOf(lab.slug), 'questions.txt'));
     });
@@ -91,9 +91,9 @@ test('a what-if answer is the same when the change is made in another way', {
     const filtered = await run.rerun({
       before: (cluster) => {
         const { filter } = cluster;
-        cluster.filter = (fate) =>
+        cluster.filter = (scenarioFilter) =>
           filter.call(cluster, (m) =>
-            isSame(m, lost) && seen++ === sameBefore ? 'drop' : fate?.(m),
+            isSame(m, lost) && seen++ === sameBefore ? 'drop' : scenarioFilter?.(m),
           );
         cluster.filter(undefined);
       },
@@ -137,7 +137,7 @@ test('a change to the submission changes the questions', {
   expect(after.questions.some(({ fingerprint }) => !fingerprints.has(fingerprint))).toBe(true);
 });
 
-function expectSound(question: Question): void {
+function expectWellFormed(question: Question): void {
   const { options, answers, kind, text, fact, look } = question;
   expect(text.trim()).toMatch(/[?.]$/);
   expect(`${text} ${fact}`).not.toMatch(/undefined|NaN|\[object/);

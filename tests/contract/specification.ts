@@ -1,8 +1,8 @@
 /**
- * The contract of a lab about a specification: the reference and its variants pass, the skeleton
- * earns nothing, each mutant is killed by the scenario that it names, and invariants that say
- * nothing, or forbid everything, earn nothing where invariants are judged. `messages.txt` is a
- * snapshot of what a student reads.
+ * The contract tests of a TLA+ lab: the reference and its variants pass, the skeleton earns
+ * nothing, each mutant is killed by the scenario that it names, and invariants that say nothing, or
+ * forbid everything, earn nothing where invariants are judged. `messages.txt` is a snapshot of what
+ * a student reads.
  */
 import { join } from 'node:path';
 import picocolors from 'picocolors';

@@ -1,4 +1,4 @@
-/** The bars and the ring show what happened in real runs. */
+/** Tests the viewer's call timeline and hash ring against the traces of real runs. */
 import { expect, test } from 'vitest';
 import { replay } from '../../grader/grading/replay.ts';
 import { asSimulated } from '../../grader/lab/lab.ts';

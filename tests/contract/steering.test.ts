@@ -1,4 +1,7 @@
-/** Steering on the labs of the course: it finds the bug of Figure 8, and accuses no correct program. */
+/**
+ * Tests `lab steer` on the course's labs: it finds the bug of Raft's Figure 8, and fails no correct
+ * program.
+ */
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
 import { asSimulated, isSimulated, type SimulatedLab } from '../../grader/lab/lab.ts';

@@ -1,4 +1,6 @@
-/** The first quarter of an hour: the demo, `lab`, and the first lab as its handout leads through it. */
+/**
+ * Tests a student's first 15 minutes: the demo, `lab`, and the first lab, following its handout.
+ */
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -37,10 +39,10 @@ describe('a newcomer', LONG, () => {
   test('sees a double charge and its cure in the demo', async () => {
     const output = await lab('demo');
     expectToFit(output, 48);
-    const [broken = '', mended = ''] = output.split('with the reference solution');
+    const [broken = '', fixed = ''] = output.split('with the reference solution');
     expect(broken.match(/b1 charges Ada/g)).toHaveLength(2);
-    expect(mended.match(/b1 charges Ada/g)).toHaveLength(1);
-    expect(mended).toContain('lab start payments');
+    expect(fixed.match(/b1 charges Ada/g)).toHaveLength(1);
+    expect(fixed).toContain('lab start payments');
   });
 
   test('is sent to the first lab, and can follow a track', async () => {

@@ -139,7 +139,8 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
     const manifest = readFileSync(join(TEMPLATES, 'kubernetes-job.yml'), 'utf8');
     const { completions, template } = parse(manifest).spec;
     const { securityContext, containers, volumes } = template.spec;
-    const [{ command, args, resources, volumeMounts, securityContext: rights }] = containers;
+    const [{ command, args, resources, volumeMounts, securityContext: containerSecurity }] =
+      containers;
     const volume = sharedFolder('class');
     writeClass(volume);
     writeFile(join(volume, 'roster.csv'), 'student\nada\nbob\n');
@@ -149,8 +150,8 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
         : `--volume=${volume}:${mountPath}`;
     const options = [
       `--user=${securityContext.runAsUser}:${securityContext.fsGroup}`,
-      `--read-only=${rights.readOnlyRootFilesystem}`,
-      `--cap-drop=${rights.capabilities.drop}`,
+      `--read-only=${containerSecurity.readOnlyRootFilesystem}`,
+      `--cap-drop=${containerSecurity.capabilities.drop}`,
       `--memory=${resources.limits.memory.replace('Gi', 'g')}`,
       ...volumeMounts.map(mountOf),
       `--entrypoint=${command[0]}`,

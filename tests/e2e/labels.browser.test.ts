@@ -1,4 +1,7 @@
-/** No two texts overlap on the pages of real runs, wherever the reader is and however wide the window. */
+/**
+ * Tests that no labels overlap in the viewer, on real runs, at any scroll position and window
+ * width.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -11,7 +14,7 @@ import { LONG, lab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
 const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
-const STOPS = 4;
+const SCROLL_POSITIONS = 4;
 
 describe.skipIf(CHROMIUM === undefined)(`labels${skipped}`, LONG, () => {
   let browser: Browser;
@@ -50,8 +53,8 @@ describe.skipIf(CHROMIUM === undefined)(`labels${skipped}`, LONG, () => {
       await page.emulateMedia({ colorScheme });
       await page.keyboard.press('v');
       expect(await overlapsIn(page), `at the end, ${width} px`).toEqual([]);
-      for (let stop = 0; stop < STOPS; stop++) {
-        await page.evaluate(selectAt(stop / STOPS));
+      for (let stop = 0; stop < SCROLL_POSITIONS; stop++) {
+        await page.evaluate(selectAt(stop / SCROLL_POSITIONS));
         expect(await overlapsIn(page), `at stop ${stop}, ${width} px`).toEqual([]);
       }
     }

@@ -28,7 +28,7 @@ function startServer() {
   return execa(process.execPath, args, { cwd: root(), env: { NO_COLOR: '1' }, reject: false });
 }
 
-const stored = (...path: string[]) => JSON.parse(readFileSync(join(root(), ...path), 'utf8'));
+const readJson = (...path: string[]) => JSON.parse(readFileSync(join(root(), ...path), 'utf8'));
 const save = (text: string) => writeFileSync(join(root(), 'work', 'payments', 'payments.ts'), text);
 const solution = readFileSync(join(solutionFolder('payments'), 'payments.ts'), 'utf8');
 
@@ -62,11 +62,11 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
 
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const link = (name: string) => page.getByRole('link', { name, exact: true });
-  const sees = (text: string | RegExp) =>
+  const waitForText = (text: string | RegExp) =>
     page.getByText(text).filter({ visible: true }).first().waitFor();
 
   /** Checks the page narrow and dark, and then wide and light. `pane` is shown in the narrow window. */
-  async function expectWellDrawn(pane?: string) {
+  async function expectAccessibleLayout(pane?: string) {
     for (const [width, colorScheme] of [
       [400, 'dark'],
       [1400, 'light'],
@@ -83,7 +83,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
   }
 
   /** Presses Tab until a control with this text has the focus, and then Enter. */
-  async function pressWithKeys(text: string) {
+  async function activateByKeyboard(text: string) {
     for (let presses = 0; presses < 20; presses++) {
       await page.keyboard.press('Tab');
       if ((await page.evaluate('document.activeElement.textContent')) === text)
@@ -95,37 +95,37 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
   test('a track is followed, also in the terminal', async () => {
     await page.goto(url);
     await Promise.all([page.waitForResponse(/api\/track/), page.getByLabel('weekend').check()]);
-    await sees('Track weekend');
+    await waitForText('Track weekend');
     expect(await page.locator('.lab-list li').count()).toBe(5);
-    expect(stored('.lab', 'state.json').track).toBe('weekend');
-    await expectWellDrawn();
+    expect(readJson('.lab', 'state.json').track).toBe('weekend');
+    await expectAccessibleLayout();
   });
 
   test('the keyboard alone starts a lab, reads a hint and opens the failing run', async () => {
     await page.reload();
     await page.waitForSelector('.course:focus');
-    await pressWithKeys('Open the lab');
+    await activateByKeyboard('Open the lab');
     await page.waitForSelector('.handout:focus');
-    await pressWithKeys('Skip to the results');
+    await activateByKeyboard('Skip to the results');
     await page.waitForSelector('.results-pane:focus');
-    await pressWithKeys('Start the lab');
-    await sees("pay is still the skeleton's");
-    await pressWithKeys('Hint');
-    await sees('Hint 1 of 3');
+    await activateByKeyboard('Start the lab');
+    await waitForText("pay is still the skeleton's");
+    await activateByKeyboard('Hint');
+    await waitForText('Hint 1 of 3');
     expect(await lab('hint', { cwd: root() })).toContain('Hint 2 of 3');
-    await expectWellDrawn('Results');
+    await expectAccessibleLayout('Results');
     await link('View the run').press('Enter');
     await page.waitForSelector('.row.fail.chosen');
     await page.keyboard.press('ArrowUp');
-    await sees(/^event #\d+$/);
-    await expectWellDrawn();
-    await pressWithKeys('← Back to the lab');
-    await sees('Hint 1 of 3');
+    await waitForText(/^event #\d+$/);
+    await expectAccessibleLayout();
+    await activateByKeyboard('← Back to the lab');
+    await waitForText('Hint 1 of 3');
   });
 
   test('code that does not build is shown with its line, as text', async () => {
     save(`export const pay = ${MARKUP};`);
-    await sees('payments.ts:1:');
+    await waitForText('payments.ts:1:');
     expect(await page.getByRole('alert').textContent()).toContain(MARKUP);
     expect(await page.locator('img').count()).toBe(0);
   });
@@ -140,24 +140,24 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
 
   test('the server goes on while it replays an endless loop', async () => {
     save(solution.replace('const key =', 'while (true);\nconst key ='));
-    await sees('Replaying on your new code…');
+    await waitForText('Replaying on your new code…');
     expect((await fetch(`${url}api/progress`)).status).toBe(200);
   });
 
   test('a save replays the open run, and goes on to the next failure', async () => {
     save(solution.replace('{ ...payment, key }', '{ ...payment, key: crypto.randomUUID() }'));
-    await sees('No rule was broken in this run.');
+    await waitForText('No rule was broken in this run.');
     await page.goBack();
     await page.waitForSelector('[data-scenario="A3"] .broken-rule');
-    await sees('40 / 100 points');
+    await waitForText('40 / 100 points');
   });
 
   test('a solved lab has its points, and leads on', async () => {
     save(solution);
-    await sees('All scenarios pass.');
-    expect(stored('.lab', 'state.json').labs.payments.best.lab).toBe(100);
+    await waitForText('All scenarios pass.');
+    expect(readJson('.lab', 'state.json').labs.payments.best.lab).toBe(100);
     await link('A key-value server and a lock').click();
-    await sees('You have not started this lab');
+    await waitForText('You have not started this lab');
   });
 
   test('questions are answered, and a malformed answer is no try', async () => {
@@ -171,7 +171,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
     const free = page.locator('.quiz-question', { has: page.getByRole('textbox') }).first();
     await free.getByRole('textbox').fill('no idea');
     await page.keyboard.press('Enter');
-    await sees('"no idea" does not count as a try');
+    await waitForText('"no idea" does not count as a try');
     const choice = page.locator('.quiz-question', { has: page.getByRole('radio') }).first();
     let tries = 0;
     for (const option of await choice.getByRole('radio').all()) {
@@ -186,40 +186,40 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
       tries++;
       if ((await verdict.textContent())?.startsWith('Right')) break;
     }
-    await sees(/^1 of \d+ right/);
-    const { answers } = stored('work', 'kv-server', 'explain.json');
+    await waitForText(/^1 of \d+ right/);
+    const { answers } = readJson('work', 'kv-server', 'explain.json');
     expect(Object.values(answers)).toEqual([
       { fingerprint: expect.any(String), tries: ['a', 'b', 'c', 'd'].slice(0, tries) },
     ]);
-    await expectWellDrawn('Results');
+    await expectAccessibleLayout('Results');
   });
 
   test('an event that a question names opens in its run', async () => {
     const event = page.locator('.quiz-question legend a').last();
     const number = await event.textContent();
     await event.click();
-    await sees(`event ${number}`);
+    await waitForText(`event ${number}`);
     await page.keyboard.press('/');
     await page.keyboard.type('#7');
-    await sees(/^event #7$/);
+    await waitForText(/^event #7$/);
   });
 
   test('an outage shows its chart', async () => {
     await page.goto(`${url}#/labs/twilio-2013`);
     await button('Start the lab').click();
     await page.locator('.scenario-details .measured').waitFor();
-    await expectWellDrawn('Results');
+    await expectAccessibleLayout('Results');
   });
 
   test('the search leads to a section of the manual', async () => {
     await page.keyboard.press('Control+k');
     await page.getByRole('dialog').getByRole('textbox').fill('leases fencing');
     await page.locator('dialog li').first().waitFor();
-    await expectWellDrawn();
+    await expectAccessibleLayout();
     await page.keyboard.press('Enter');
     const heading = page.locator('.manual h2', { hasText: 'Leases and fencing' });
     expect((await heading.boundingBox())?.y).toBeLessThan(100);
-    await expectWellDrawn();
+    await expectAccessibleLayout();
   });
 
   test.skipIf(!hasEtcd)(
@@ -232,15 +232,15 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
       await page.getByRole('cell', { name: 'leader' }).waitFor();
       await lab('shell etcd n2 kill', options);
       await page.getByRole('row', { name: /^n2 down/ }).waitFor();
-      await expectWellDrawn();
+      await expectAccessibleLayout();
     },
   );
 
   test('Ctrl-C ends the server, and the page says so', async () => {
     await page.goto(`${url}#/labs/payments`);
-    await sees('All scenarios pass.');
+    await waitForText('All scenarios pass.');
     server.kill('SIGINT');
     expect(await server).toMatchObject({ exitCode: 0, stderr: '' });
-    await sees('The server has ended');
+    await waitForText('The server has ended');
   });
 });

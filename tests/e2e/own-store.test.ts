@@ -61,7 +61,7 @@ test('a racy service is convicted in thirty lines', LONG, async () => {
   const racy = examples.get('counter.test.ts')!;
   expect(racy.split('\n').length).toBeLessThanOrEqual(30);
   write('mended.test.ts', racy.replace('count = seen + by', 'count += by'));
-  const [counter, mended, account, cache] = await runTests(
+  const [counter, fixed, account, cache] = await runTests(
     'counter.test.ts',
     'mended.test.ts',
     'account.test.ts',
@@ -70,7 +70,7 @@ test('a racy service is convicted in thirty lines', LONG, async () => {
   expect(counter).toMatch(/not linearizable\n.* is too low/);
   expect(pageNamedIn(counter)).toMatchObject({ title: 'no add is lost', verdict: 'violated' });
   expect(account).toMatch(/not linearizable\n.*withdraw amount=7 → true/);
-  expect([mended, cache]).toEqual(['', '']);
+  expect([fixed, cache]).toEqual(['', '']);
 
   const lab = [
     join(ROOT, 'bin', 'lab.mjs'),

@@ -1,4 +1,7 @@
-/** The lab `parrot` of an instructor, and its submissions. It has 60 open points and 40 hidden ones. */
+/**
+ * Test fixtures: an instructor's lab `parrot`, and submissions to it. It has 60 public points and
+ * 40 hidden ones.
+ */
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 

@@ -17,7 +17,7 @@ const preloading = (name: string) => ['--require', join(import.meta.dirname, 'te
 const base = temporaryFolder();
 
 /** Returns a function that runs `lab` with this command for Node, in a folder of its own. */
-function commandIn(folder: () => string, [node = '', ...options]: readonly string[]) {
+function labRunner(folder: () => string, [node = '', ...options]: readonly string[]) {
   return (args: readonly string[], { exitCode = 0, env = {} } = {}) =>
     run(node, [...options, join(ROOT, 'bin', 'lab.mjs'), ...args], {
       cwd: folder(),
@@ -38,7 +38,7 @@ const SYSTEMS = [
 
 describe.each(SYSTEMS)('on $name', LONG, ({ name, node, isWindows }) => {
   const workspace = () => join(base(), `Übung 1 & ${name}`);
-  const lab = commandIn(workspace, node);
+  const lab = labRunner(workspace, node);
   beforeAll(() => void writeWorkspace(workspace()));
 
   test('an export has nothing hidden, no CRLF, and links that work', async () => {
@@ -47,14 +47,16 @@ describe.each(SYSTEMS)('on $name', LONG, ({ name, node, isWindows }) => {
     const texts = filesBelow(copy)
       .filter((file) => !file.endsWith('.png'))
       .map((file) => ({ file, text: readFileSync(join(copy, file), 'utf8') }));
-    const having = (part: string) => texts.filter(({ text }) => text.includes(part));
+    const filesContaining = (part: string) => texts.filter(({ text }) => text.includes(part));
     expect([
-      ...having('open sesame'),
-      ...having('\r\n'),
-      ...having('The text comes back in'),
+      ...filesContaining('open sesame'),
+      ...filesContaining('\r\n'),
+      ...filesContaining('The text comes back in'),
     ]).toEqual([]);
-    expect(having('[parrot](labs/parrot/README.md)')).toMatchObject([{ file: 'README.md' }]);
-    expect(having('* text=auto eol=lf')).toContainEqual(
+    expect(filesContaining('[parrot](labs/parrot/README.md)')).toMatchObject([
+      { file: 'README.md' },
+    ]);
+    expect(filesContaining('* text=auto eol=lf')).toContainEqual(
       expect.objectContaining({ file: '.gitattributes' }),
     );
     expect(texts.filter(({ file }) => /^(grader|cli).*\.test\.ts$/.test(file))).toEqual([]);
@@ -91,7 +93,7 @@ describe.each(SYSTEMS)('on $name', LONG, ({ name, node, isWindows }) => {
   });
 });
 
-async function expectOutOfMemory(workspace: () => string, lab: ReturnType<typeof commandIn>) {
+async function expectOutOfMemory(workspace: () => string, lab: ReturnType<typeof labRunner>) {
   writeFile(join(workspace(), 'work', 'parrot', 'parrot.ts'), SUBMISSIONS.greedy);
   const output = await lab(['test', 'parrot', 'A1'], { exitCode: 1 });
   expect(output).toContain('the run needed more than 700 MB');
@@ -104,7 +106,7 @@ describe.runIf(process.platform === 'linux')('with the code paths of macOS', LON
   test('memory outside the heap fails a run', () =>
     expectOutOfMemory(
       workspace,
-      commandIn(workspace, [process.execPath, ...preloading('no-proc.cjs')]),
+      labRunner(workspace, [process.execPath, ...preloading('no-proc.cjs')]),
     ));
 
   test('a process is known again in another time zone and language', async () => {
@@ -117,8 +119,8 @@ describe.runIf(process.platform === 'linux')('with the code paths of macOS', LON
         cwd: ROOT,
         env: { TZ, LC_ALL },
       });
-    const atHome = await startTimeIn('CET-1', 'de_DE.UTF-8');
-    expect(atHome).toMatch(/\d\d:\d\d:\d\d/);
-    expect(await startTimeIn('JST-9', 'C')).toBe(atHome);
+    const startTime = await startTimeIn('CET-1', 'de_DE.UTF-8');
+    expect(startTime).toMatch(/\d\d:\d\d:\d\d/);
+    expect(await startTimeIn('JST-9', 'C')).toBe(startTime);
   });
 });

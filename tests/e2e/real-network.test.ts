@@ -9,8 +9,8 @@ import { whyNetworkUnsupported } from '../../grader/servers/network/support.ts';
 import { LONG, lab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
-const type = (args: string, exitCode = 0) => lab(args, { cwd: folder(), exitCode });
-const eventually = <T>(ask: () => T) => expect.poll(ask, { timeout: 60_000, interval: 300 });
+const runLab = (args: string, exitCode = 0) => lab(args, { cwd: folder(), exitCode });
+const eventually = <T>(probe: () => T) => expect.poll(probe, { timeout: 60_000, interval: 300 });
 
 const skipReason =
   (await whyNetworkUnsupported()) ??
@@ -28,11 +28,11 @@ function namespacesInUse(): string[] {
 }
 
 async function up() {
-  expect(await type('up postgres --healthy --network real')).toContain('n2  10.0.0.2');
+  expect(await runLab('up postgres --healthy --network real')).toContain('n2  10.0.0.2');
   const cluster = findCluster(folder());
   const paths = Object.values(cluster.topology ?? {}).map(({ namespace }) => namespace);
   const namespaces = [`/proc/${cluster.pid}/ns/net`, ...paths].map((path) => readlinkSync(path));
-  // No rule is typed unless the switch, the three nodes and the host are apart.
+  // Add no firewall rule unless the switch, the three nodes and the host have separate namespaces.
   expect(new Set([...namespaces, readlinkSync('/proc/self/ns/net')]).size).toBe(5);
   return { cluster, leftovers: () => namespacesInUse().filter((id) => namespaces.includes(id)) };
 }
@@ -51,39 +51,39 @@ describe.skipIf(skipReason)('a real network', LONG, () => {
     const { cluster, leftovers } = await up();
     const remarks = async () =>
       (await fetchStatus(cluster))?.nodes.map((node) => node.remarks.join());
-    await type('shell postgres n1 iptables -A INPUT -s 10.0.0.2 -j DROP');
+    await runLab('shell postgres n1 iptables -A INPUT -s 10.0.0.2 -j DROP');
     await eventually(remarks).toEqual(['', 'does not stream', '']);
-    expect(await type('shell postgres n3 cut n1')).toContain('OUTPUT -d 10.0.0.1 -j DROP');
+    expect(await runLab('shell postgres n3 cut n1')).toContain('OUTPUT -d 10.0.0.1 -j DROP');
     await eventually(remarks).toEqual(['', 'does not stream', 'does not stream']);
-    await type(
+    await runLab(
       'shell postgres n1 iptables -A INPUT -s 10.0.0.100 -p tcp -j REJECT --reject-with tcp-reset',
     );
     await eventually(async () => (await fetchStatus(cluster))?.tally?.refused).toBeGreaterThan(0);
-    if (findTool('nft')) await type('shell postgres n1 nft add table inet wall');
-    for (const node of ['n1', 'n3']) await type(`shell postgres ${node} heal`);
+    if (findTool('nft')) await runLab('shell postgres n1 nft add table inet wall');
+    for (const node of ['n1', 'n3']) await runLab(`shell postgres ${node} heal`);
     if (findTool('nft'))
-      expect(await type('shell postgres n1 nft list tables')).not.toContain('wall');
+      expect(await runLab('shell postgres n1 nft list tables')).not.toContain('wall');
     await eventually(remarks).toEqual(['', '', '']);
-    expect(await type('shell postgres n2 -c SELECT(inet_server_addr())')).toContain('10.0.0.2');
-    expect(await type('shell postgres n1 cut n9', 2)).toContain('n2, n3, clients');
-    await type('down postgres');
+    expect(await runLab('shell postgres n2 -c SELECT(inet_server_addr())')).toContain('10.0.0.2');
+    expect(await runLab('shell postgres n1 cut n9', 2)).toContain('n2, n3, clients');
+    await runLab('down postgres');
     await eventually(leftovers).toEqual([]);
   });
 
   test('a killed daemon leaves no namespace, not even that of a frozen node', async () => {
     const { cluster, leftovers } = await up();
-    await type('shell postgres n2 freeze');
+    await runLab('shell postgres n2 freeze');
     expect(new Set(leftovers()).size).toBe(4);
     process.kill(cluster.pid, 'SIGKILL');
     await eventually(leftovers).toEqual([]);
   });
 
   test('it is refused for a lab and for containers, and so is iptables without it', async () => {
-    expect(await type('up postgres-lag --network real', 2)).toContain('for a healthy cluster');
-    expect(await type('up postgres --network rael', 2)).toContain('real');
+    expect(await runLab('up postgres-lag --network real', 2)).toContain('for a healthy cluster');
+    expect(await runLab('up postgres --network rael', 2)).toContain('real');
     const options = { cwd: folder(), exitCode: 3, env: { FAULTLAB_BACKEND: 'containers' } };
     expect(await lab('up postgres --network real', options)).toContain('cannot work here');
-    await type('up postgres');
-    expect(await type('shell postgres n1 iptables --version', 2)).toContain('--network real');
+    await runLab('up postgres');
+    expect(await runLab('shell postgres n1 iptables --version', 2)).toContain('--network real');
   });
 });

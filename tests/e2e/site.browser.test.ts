@@ -105,7 +105,7 @@ describe('lab site', LONG, () => {
     });
 
     const button = (name: string) => page.getByRole('button', { name, exact: true });
-    const sees = (text: string | RegExp, where = page) =>
+    const waitForText = (text: string | RegExp, where = page) =>
       where.getByText(text).filter({ visible: true }).first().waitFor();
     const openLab = (slug: string) => page.goto(`${host.url}#/labs/${slug}`);
 
@@ -123,20 +123,20 @@ describe('lab site', LONG, () => {
       await page.goto(host.url);
       await page.waitForSelector('[data-scenario="A1"] .broken-rule');
       await button('Hint').click();
-      await sees('Hint 1 of 3');
+      await waitForText('Hint 1 of 3');
       expect(await accessibilityProblemsIn(page)).toEqual([]);
       expect(host.served.filter((path) => /^site\/[^/]+$/.test(path))).toEqual([]);
     });
 
     test('a syntax error is named by its line, and a type error is marked', async () => {
       await save('payments.ts', payments.replace('const key =', 'const key = = '));
-      await sees('payments.ts:7:');
+      await waitForText('payments.ts:7:');
       await save('payments.ts', payments.replace("BANK, 'charge'", "BANK, 'chrage'"));
       await page.locator('.cm-lintRange-error', { hasText: 'chrage' }).waitFor();
     });
 
     test('the editor says what the error is, and has no trap or finding of axe', async () => {
-      await sees(/^Line \d+: .*chrage/);
+      await waitForText(/^Line \d+: .*chrage/);
       await page.keyboard.press('Escape');
       await page.keyboard.press('Tab');
       expect(await page.locator(':focus').textContent()).toBe('Download');
@@ -149,7 +149,7 @@ describe('lab site', LONG, () => {
 
     test('an endless loop is named by its line, and the page goes on', async () => {
       await save('payments.ts', payments.replace('return await shop', 'void key; // '));
-      await sees(/did not return, and was at payments\.ts:8:/);
+      await waitForText(/did not return, and was at payments\.ts:8:/);
       await button('ledger.ts').click();
       await page.getByRole('button', { name: /^payments\.ts:8:/ }).click();
       await page.waitForSelector('.cm-focused .cm-activeLineGutter:text-is("8")');
@@ -160,7 +160,7 @@ describe('lab site', LONG, () => {
         'payments.ts',
         payments.replace('...payment, key }', '...payment, key: crypto.randomUUID() }'),
       );
-      await sees('40 / 100 points');
+      await waitForText('40 / 100 points');
       await page.waitForSelector('[data-scenario="A3"] .broken-rule');
       await page.getByRole('link', { name: 'View the run' }).click();
       await page.waitForSelector('.row.fail.chosen');
@@ -171,9 +171,9 @@ describe('lab site', LONG, () => {
       await page.getByRole('link', { name: 'Steer', exact: true }).click();
       for (const name of ['Begin pay', 'deliver s1 → b1 charge', 'drop b1 → s1 charge reply'])
         await button(name).click();
-      await sees('3. drop b1 → s1 charge reply');
+      await waitForText('3. drop b1 → s1 charge reply');
       await page.getByLabel('Keep as a scenario').pressSequentially('a lost reply\n');
-      await sees('Saved as M1 in my.scenarios.ts');
+      await waitForText('Saved as M1 in my.scenarios.ts');
       await openLab('payments');
       await button('my.scenarios.ts').waitFor();
       await button('Test').click();
@@ -183,20 +183,20 @@ describe('lab site', LONG, () => {
 
     test('the first lab is solved, and is there in another tab', async () => {
       await save('payments.ts', payments);
-      await sees('All scenarios pass.');
+      await waitForText('All scenarios pass.');
       const other = await context.newPage();
       await other.goto(host.url);
-      await sees('100 / 100 points', other);
+      await waitForText('100 / 100 points', other);
       await page.bringToFront();
       await save('payments.ts', `// from the first tab\n${payments}`);
-      await sees('// from the first tab', other);
+      await waitForText('// from the first tab', other);
       await other.close();
     });
 
     test('part A of kv-server is solved', async () => {
       await page.getByRole('link', { name: 'A key-value server and a lock', exact: true }).click();
       await save('server.ts', solutionOf('kv-server', 'server.ts'));
-      await sees(/client\.ts:\d+: Client\.\w+ is still the skeleton's/);
+      await waitForText(/client\.ts:\d+: Client\.\w+ is still the skeleton's/);
       for (const name of ['client.ts', 'storage.ts'])
         await save(name, solutionOf('kv-server', name));
       await page.locator('.part h3', { hasText: /A server\s*15\/15$/ }).waitFor();
@@ -226,7 +226,7 @@ describe('lab site', LONG, () => {
 
     test('a lab is built on the student’s own earlier one', async () => {
       await openLab('kv-raft');
-      await sees('kv-raft is built on your raft, which is still the skeleton');
+      await waitForText('kv-raft is built on your raft, which is still the skeleton');
       await openLab('raft');
       await save('raft.ts', solutionOf('raft', 'raft.ts'));
       await openLab('kv-raft');
@@ -237,20 +237,20 @@ describe('lab site', LONG, () => {
       await openLab('echo');
       await page.waitForSelector('[data-scenario="A1"] .broken-rule');
       await openLab('postgres-lag');
-      await sees('This lab needs real servers');
+      await waitForText('This lab needs real servers');
     });
 
     test('with full storage, the student is warned and can still test', async () => {
       await openLab('payments');
-      await sees('All scenarios pass.');
+      await waitForText('All scenarios pass.');
       await page.evaluate(`for (let size = 2 ** 23, i = 0; size >= 1; i++)
         try { localStorage.setItem(i, 'x'.repeat(size)); } catch { size /= 2; }`);
       await save(
         'payments.ts',
         payments.replace('const key =', `throw new Error('${'unsaved '.repeat(9)}');\nconst key =`),
       );
-      await sees('payments.ts was not saved: the storage of this browser is full');
-      await sees(/Error: unsaved unsaved/);
+      await waitForText('payments.ts was not saved: the storage of this browser is full');
+      await waitForText(/Error: unsaved unsaved/);
     });
   });
 });

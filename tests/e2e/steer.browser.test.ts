@@ -59,8 +59,8 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
 
   const steering = () => page.locator('.steer');
   const button = (name: string) => steering().getByRole('button', { name, exact: true });
-  const sees = (text: string | RegExp) => steering().getByText(text).first().waitFor();
-  const isAtStep = (number: number) =>
+  const waitForText = (text: string | RegExp) => steering().getByText(text).first().waitFor();
+  const waitForStep = (number: number) =>
     page
       .locator('.steer[aria-busy=false] .steer-result', { hasText: new RegExp(`^${number}\\. `) })
       .waitFor();
@@ -76,14 +76,14 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
     await page.getByLabel('Its goal').selectOption({ label: GOAL_TEXTS[step.goal] });
     for (const node of ['n1', 'n2', 'n3', 'n4', 'n5'].filter((each) => each !== step.node))
       await page
-        .getByLabel('Its partners')
+        .getByLabel('Its peers')
         .getByLabel(node)
         .setChecked(step.with?.includes(node) ?? false);
     await button('Do it').click();
   }
 
   /** Presses Tab until the control of this name has the focus, and then Enter. */
-  async function pressWithKeys(name: string): Promise<void> {
+  async function activateByKeyboard(name: string): Promise<void> {
     for (let presses = 0; (await focusedName()) !== name; presses++) {
       expect(presses, `Tab leads to "${name}"`).toBeLessThan(60);
       await page.keyboard.press('Tab');
@@ -91,7 +91,7 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
     await page.keyboard.press('Enter');
   }
 
-  async function expectWellDrawn(): Promise<void> {
+  async function expectAccessibleLayout(): Promise<void> {
     for (const [width, colorScheme] of [
       [400, 'dark'],
       [1400, 'light'],
@@ -109,53 +109,53 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
     await page.goto(url);
     for (const [i, step] of FIGURE_8.entries()) {
       await choose(step);
-      await isAtStep(i + 1);
-      if (i === 11) await expectWellDrawn();
+      await waitForStep(i + 1);
+      if (i === 11) await expectAccessibleLayout();
     }
-    await sees(/n5 apply \{"index":2,"term":2/);
+    await waitForText(/n5 apply \{"index":2,"term":2/);
   });
 
   test('the same steps break a rule on the planted bug', async () => {
     await page.goto(url.replace('solution=1', 'mutant=commits-old-term-entries'));
-    await sees('A leader commits by counting only entries of its own term');
-    await isAtStep(12);
-    await expectWellDrawn();
+    await waitForText('A leader commits by counting only entries of its own term');
+    await waitForStep(12);
+    await expectAccessibleLayout();
   });
 
   test('a reply is lost, taken back and saved, with the keyboard alone', async () => {
     await page.goto(url.replace(/#.*/, '#/labs/payments/steer'));
-    await sees('The nodes stand still');
+    await waitForText('The nodes stand still');
     const names = ['Begin pay', 'deliver s1 → b1 charge', 'drop b1 → s1 charge reply'];
     for (const [i, name] of names.entries()) {
-      await pressWithKeys(name);
-      await isAtStep(i + 1);
+      await activateByKeyboard(name);
+      await waitForStep(i + 1);
     }
     expect(await focusedName()).toMatch(/^Waiting messages/);
     await button('Back').press('Enter');
-    await isAtStep(2);
-    await pressWithKeys('duplicate b1 → s1 charge reply');
-    await isAtStep(3);
+    await waitForStep(2);
+    await activateByKeyboard('duplicate b1 → s1 charge reply');
+    await waitForStep(3);
     await page.getByLabel('Branch').press('ArrowUp');
-    await sees('3. drop b1 → s1 charge reply');
+    await waitForText('3. drop b1 → s1 charge reply');
     await page.getByLabel('Keep as a scenario').pressSequentially('a lost reply\n');
-    await sees('Saved as M1 in work/payments/my.scenarios.ts');
+    await waitForText('Saved as M1 in work/payments/my.scenarios.ts');
     expect(readFileSync(workFile('payments', 'my.scenarios.ts'), 'utf8')).toContain(
       "{ do: 'drop', from: 'b1', to: 's1', message: 'charge.reply' }",
     );
-    await expectWellDrawn();
+    await expectAccessibleLayout();
   });
 
   test('a saved file is played again, and its text stays text', async () => {
     const file = workFile('payments', 'payments.ts');
     const source = readFileSync(file, 'utf8');
     writeFileSync(file, 'export const = ;');
-    await sees('payments.ts');
+    await waitForText('payments.ts');
     writeFileSync(file, source.replace(/function pay\(.*\{/, `$& throw new Error('${MARKUP}');`));
-    await sees(MARKUP);
+    await waitForText(MARKUP);
     expect(await steering().locator('img').count()).toBe(0);
     writeFileSync(file, source);
     await steering().getByText(MARKUP).first().waitFor({ state: 'detached' });
-    await isAtStep(1);
+    await waitForStep(1);
   });
 
   test('a move is not lost when a file is saved during it', async () => {
@@ -163,7 +163,7 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
     await page.route('**/play', () => {}, { times: 1 });
     await Promise.all([page.waitForRequest('**/play'), button('Forward').click()]);
     appendFileSync(workFile('payments', 'payments.ts'), '// saved\n');
-    await isAtStep(2);
+    await waitForStep(2);
   });
 
   test('an endless loop is reported, and no test competes with it', async () => {
@@ -172,7 +172,7 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
     const requests: string[] = [];
     page.on('request', (request) => requests.push(request.url()));
     writeFileSync(file, source.replace(/function pay\(.*\{/, '$& while (payment);'));
-    await sees('Your code is still running');
+    await waitForText('Your code is still running');
     // The proof of a loop takes a second of CPU time, for which a busy machine needs much longer.
     await steering().getByText('Code must return').first().waitFor({ timeout: 200_000 });
     writeFileSync(file, source);
@@ -185,8 +185,8 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
   test('steering begins at an event of a run', async () => {
     await page.goto(url.replace(/#.*/, '#/labs/payments/run?scenario=A2&seed=1&at=0'));
     await page.getByRole('link', { name: 'Steer from this event' }).click();
-    await sees('A2 with seed 1, from 0.000 s');
+    await waitForText('A2 with seed 1, from 0.000 s');
     await button('End all faults, and check the contract').click();
-    await sees('Passed: ');
+    await waitForText('Passed: ');
   });
 });

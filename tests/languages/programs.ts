@@ -28,7 +28,7 @@ export const etcdRaftWithMembership = () =>
     { file: 'membership.go', find: 'changesMembers = false', replace: 'changesMembers = true' },
   ]);
 
-const setting = mutantsIn('raft.go');
+const settingMutant = mutantsIn('raft.go');
 
 export const UNSAFE_ETCD_SETTINGS: readonly Mutant[] = [
   mutantsIn('journal.go')('no-fsync', {
@@ -37,19 +37,19 @@ export const UNSAFE_ETCD_SETTINGS: readonly Mutant[] = [
     find: 'return disk.Fsync(journalFile)',
     replace: 'return nil',
   }),
-  setting('lease-reads', {
+  settingMutant('lease-reads', {
     bug: 'Reads rely on a lease, which a paused leader outlives.',
     killedBy: 'E5',
     find: 'ReadOnlySafe',
     replace: 'ReadOnlyLeaseBased',
   }),
-  setting('no-pre-vote', {
+  settingMutant('no-pre-vote', {
     bug: 'A node that was cut off comes back with a higher term.',
     killedBy: 'E1',
     find: 'PreVote: true',
     replace: 'PreVote: false',
   }),
-  setting('no-check-quorum', {
+  settingMutant('no-check-quorum', {
     bug: 'A leader that hears nobody stays leader.',
     killedBy: 'E2',
     find: 'CheckQuorum: true',

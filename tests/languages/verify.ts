@@ -37,7 +37,7 @@ function report(isOk: boolean, text: string): void {
   if (!isOk) process.exitCode = 1;
 }
 
-async function expectOf(
+async function gradeAndExpect(
   name: string,
   built: BundleResult,
   expectation: Expectation,
@@ -70,7 +70,10 @@ async function expectKilled(
   mutants: readonly Mutant[],
 ) {
   for (const { name, edit, killedBy } of mutants)
-    await expectOf(name, await loadGoModule(moduleOf(edit)), { ids: killedBy, holds: breaksRule });
+    await gradeAndExpect(name, await loadGoModule(moduleOf(edit)), {
+      ids: killedBy,
+      holds: breaksRule,
+    });
 }
 
 const skeleton = () => readGoModule('raft', { folder: goSkeletonFolder('raft') });
@@ -78,11 +81,11 @@ const PYTHON_EXAMPLE = 'solutions/raft/python/election.py';
 
 const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
   async go() {
-    await expectOf('reference', await loadGoModule(goReference()), { ids: '[A-E].*' });
+    await gradeAndExpect('reference', await loadGoModule(goReference()), { ids: '[A-E].*' });
   },
   async 'go-mutants'() {
     // Without a point in part A, the other parts are blocked.
-    await expectOf('skeleton', await loadGoModule(skeleton()), {
+    await gradeAndExpect('skeleton', await loadGoModule(skeleton()), {
       ids: 'A.*',
       seeds: { count: 1 },
       holds: breaksRule,
@@ -90,18 +93,25 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     await expectKilled(goReference, goMutants);
   },
   async python() {
-    await expectOf('Python', loadProgram(`python3 ${PYTHON_EXAMPLE}`), {
+    await gradeAndExpect('Python', loadProgram(`python3 ${PYTHON_EXAMPLE}`), {
       ids: 'A.*',
       seeds: { count: 2 },
     });
   },
   async etcd() {
-    await expectOf('etcd/raft', await loadGoModule(etcdRaft()), { ids: '.*', seeds: { count: 1 } });
+    await gradeAndExpect('etcd/raft', await loadGoModule(etcdRaft()), {
+      ids: '.*',
+      seeds: { count: 1 },
+    });
     await expectKilled(etcdRaft, UNSAFE_ETCD_SETTINGS);
   },
   async 'etcd-membership'() {
     const built = await loadGoModule(etcdRaftWithMembership());
-    await expectOf('etcd/raft', built, { slug: 'raft-membership', ids: '.*', seeds: { count: 4 } });
+    await gradeAndExpect('etcd/raft', built, {
+      slug: 'raft-membership',
+      ids: '.*',
+      seeds: { count: 4 },
+    });
   },
   async lint() {
     for (const moduleOf of [skeleton, goReference, etcdRaft]) {

@@ -1,6 +1,6 @@
 /**
- * Pages are as `scripts/docs/pages.ts` generates them. `npm run docs` rewrites those that are not;
- * `PAGE=labs/raft npm run docs` only those whose path contains `labs/raft`.
+ * Checks that the docs match what `scripts/docs/pages.ts` generates. `npm run docs` rewrites stale
+ * pages; `PAGE=labs/raft npm run docs` only those whose path contains `labs/raft`.
  */
 import { execFileSync } from 'node:child_process';
 import { join, relative } from 'node:path';

@@ -1,4 +1,7 @@
-/** What the pages name exists: files, headings, commands, options, labs, scenarios and mutants. */
+/**
+ * Checks that everything the docs refer to exists: files, headings, commands, options, labs,
+ * scenarios and mutants.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

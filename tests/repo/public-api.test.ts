@@ -59,8 +59,11 @@ test('the deprecated members of a cluster do what their successors do', async ()
       expect(cluster.silence('n1')).toContain('n1');
       cluster.tell('a metric');
       cluster.mark('a marker');
+      cluster.cut('n1', 'n2');
+      cluster.mend('n1', 'n2');
     },
   });
   expect(result).toMatchObject({ verdict: 'passed', notes: ['a metric'] });
   expect(trace.map(({ text }) => text)).toContain('a marker');
+  expect(trace.map(({ facts }) => facts.fault?.do)).toContain('mend');
 });

@@ -1,4 +1,4 @@
-/** Each track can be walked in its order. */
+/** Checks that the syllabus and each track list prerequisites before the labs that need them. */
 import { describe, expect, test } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
 import { SYLLABUS } from '../../grader/lab/syllabus.ts';

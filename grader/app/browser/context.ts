@@ -1,4 +1,4 @@
-/** What every component of the application can reach. */
+/** The Preact context that all components of the application share. */
 import type { Signal } from '@preact/signals';
 import { type ComponentType, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
@@ -17,7 +17,7 @@ export interface AppOptions {
 
 export interface EditorProps {
   readonly lab: LabSummary;
-  /** A place to show. Each new object moves the cursor there. */
+  /** The source location to show. Each new object moves the cursor there. */
   readonly location: SourceLocation | undefined;
   /** The files have changed, so the results are out of date. */
   readonly onEdit: () => void;

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
-export type Loading<Value> =
+export type LoadState<Value> =
   | { readonly status: 'loading' }
   | { readonly status: 'failed'; readonly message: string; readonly retry: () => void }
   | { readonly status: 'loaded'; readonly value: Value; readonly isStale?: boolean };
@@ -10,13 +10,13 @@ export type Loading<Value> =
 export const messageOf = (error: unknown) =>
   error instanceof Error ? error.message : String(error);
 
-const contents = new Map<string, Promise<unknown>>();
+const contentCache = new Map<string, Promise<unknown>>();
 
 /** Fetches a file of `CONTENT_PATHS`, once. */
 export function fetchContent<Value>(path: string): Promise<Value> {
-  const content = contents.get(path) ?? fetchJson(path);
-  contents.set(path, content);
-  content.catch(() => contents.delete(path));
+  const content = contentCache.get(path) ?? fetchJson(path);
+  contentCache.set(path, content);
+  content.catch(() => contentCache.delete(path));
   return content as Promise<Value>;
 }
 
@@ -33,8 +33,8 @@ async function fetchJson(path: string): Promise<unknown> {
 export function useLoading<Value>(
   load: (signal: AbortSignal) => Promise<Value>,
   inputs: readonly unknown[],
-): Loading<Value> {
-  const [state, setState] = useState<Loading<Value>>({ status: 'loading' });
+): LoadState<Value> {
+  const [state, setState] = useState<LoadState<Value>>({ status: 'loading' });
   const [attempt, setAttempt] = useState(0);
   useEffect(() => {
     const controller = new AbortController();
@@ -54,7 +54,7 @@ export function useLoading<Value>(
 }
 
 interface LoadedProps<Value> {
-  readonly from: Loading<Value>;
+  readonly from: LoadState<Value>;
   /** What is being waited for. */
   readonly waiting?: string;
   readonly children: (value: Value) => ComponentChildren;

@@ -1,2 +1,2 @@
-/** The key that shortcuts are shown with. Both work everywhere. */
+/** The modifier key shown in keyboard shortcuts. Both keys work on every platform. */
 export const MODIFIER = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘' : 'Ctrl';

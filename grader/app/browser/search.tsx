@@ -3,8 +3,8 @@ import './search.css';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { CONTENT_PATHS, type SearchEntry } from '../course.ts';
 import { fetchContent, Loaded, useLoading } from './loading.tsx';
-import { matchesOf } from './matching.ts';
 import { MODIFIER } from './platform.ts';
+import { matchesOf } from './text-search.ts';
 
 export function Search() {
   const [isOpen, setOpen] = useState(false);
@@ -38,11 +38,11 @@ function SearchDialog({ onClose }: { readonly onClose: () => void }) {
   useLayoutEffect(() => dialog.current?.showModal(), []);
 
   const onKeyDown = (event: KeyboardEvent) => {
-    const stops = [...(dialog.current?.querySelectorAll<HTMLElement>('input, a') ?? [])];
-    const at = stops.findIndex((stop) => stop.matches(':focus'));
-    if (event.key === 'ArrowDown') stops[at + 1]?.focus();
-    else if (event.key === 'ArrowUp') stops[at - 1]?.focus();
-    else if (event.key === 'Enter' && at === 0) stops[1]?.click();
+    const focusables = [...(dialog.current?.querySelectorAll<HTMLElement>('input, a') ?? [])];
+    const at = focusables.findIndex((stop) => stop.matches(':focus'));
+    if (event.key === 'ArrowDown') focusables[at + 1]?.focus();
+    else if (event.key === 'ArrowUp') focusables[at - 1]?.focus();
+    else if (event.key === 'Enter' && at === 0) focusables[1]?.click();
     else return;
     event.preventDefault();
   };

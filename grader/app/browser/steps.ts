@@ -1,4 +1,4 @@
-/** A student's way through the course, as a list of steps with their points. Pure. */
+/** Computes a student's progress through the course, as a list of steps with their points. Pure. */
 import type { Progress } from '../backend.ts';
 import type { Course, LabSummary } from '../course.ts';
 

@@ -27,15 +27,15 @@ export interface SiteLab {
 }
 
 /** A student's work on one lab. */
-export interface Work {
+export interface LabWork {
   readonly lab: SiteLab;
   /** The skeleton with the student's changes. */
   readonly files: TextFiles;
 }
 
 /** The work on a lab, and on the labs that it uses. */
-export interface Sources extends Work {
-  readonly used: readonly Work[];
+export interface Sources extends LabWork {
+  readonly used: readonly LabWork[];
 }
 
 /** The name of `faultlab/node` among the declarations. */

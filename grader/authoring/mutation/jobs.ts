@@ -1,11 +1,11 @@
-/** What a worker process does for mutation testing: the runs of one program, or of one mutant. */
+/** The worker jobs of mutation testing: the runs of one program, or of one mutant. */
 import { SimCluster } from '../../cluster/cluster.ts';
 import { asSimulated, findScenario, type SimulatedLab } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { Mutant } from '../../lab/mutant.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import { solutionFolder } from '../../os/paths.ts';
-import type { Announce } from '../../os/worker-process.ts';
+import type { SetCpuBudget } from '../../os/worker-process.ts';
 import { openSession } from '../../runners/simulation/open.ts';
 import type { SimulationSession } from '../../runners/simulation/session.ts';
 import { SubmissionProblems } from '../../submission/load.ts';
@@ -129,7 +129,7 @@ class CoverageRecorder {
   }
 }
 
-export async function runMutant(job: MutantJob, onRun: Announce): Promise<MutantOutcome> {
+export async function runMutant(job: MutantJob, onRun: SetCpuBudget): Promise<MutantOutcome> {
   const lab = asSimulated(await loadLab(job.lab));
   const session = await tryToOpen(lab, { edits: job.edit, runTimeoutMs: job.runTimeoutMs, onRun });
   if (session === undefined) return { verdict: 'invalid' };

@@ -1,4 +1,7 @@
-/** Lists the mutations of a file, and gives each a key that outlasts edits elsewhere in the file. */
+/**
+ * Lists the mutations of a file, and gives each a key that is stable under edits elsewhere in the
+ * file.
+ */
 
 import { type Path, pathsIn, scopeOf } from '../../submission/syntax.ts';
 import { isDiagnosticText, OPERATORS, type Range, type SourceChange } from './operators.ts';
@@ -18,7 +21,7 @@ export interface Mutation extends SourceChange {
 
 /** A literal or a name is shown inside its parent, if that is at most this long. */
 const CONTEXT_CHARS_MAX = 70;
-/** Longer code loses its middle in a key. */
+/** In a key, longer code is truncated in the middle. */
 const CODE_CHARS_MAX = 90;
 
 export const mutatedText = ({ file: { text }, start, end, replacement }: Mutation): string =>
@@ -50,7 +53,7 @@ function describe(change: SourceChange, path: Path, textOf: (range: Range) => st
   const before = textOf({ start, end: change.start });
   const after = textOf({ start: change.end, end });
   const [code, replacement] = [textOf(change), change.label ?? change.replacement];
-  return [code, replacement].map((text) => abridge(`${before}${text}${after}`)).join(' -> ');
+  return [code, replacement].map((text) => truncateMiddle(`${before}${text}${after}`)).join(' -> ');
 }
 
 /** `0 -> 1` says little, and would be the key of many mutations. */
@@ -59,7 +62,7 @@ function contextOf(change: SourceChange, { node, parent }: Path): Range {
   return context && context.end - context.start <= CONTEXT_CHARS_MAX ? context : change;
 }
 
-function abridge(code: string): string {
+function truncateMiddle(code: string): string {
   const characters = [...code.replace(/\s+/g, ' ').trim()];
   if (characters.length <= CODE_CHARS_MAX) return characters.join('');
   const part = (from: number, to?: number) => characters.slice(from, to).join('').trim();

@@ -1,8 +1,8 @@
 /**
  * Expands Jepsen's `drain`, which dequeues until a queue is empty, into those dequeues. If nothing
- * else begins or ends on the queue meanwhile, they share its time in their order. Otherwise each may take
- * effect at any time during the drain: their true times are unknown, and a guess could blame a
- * correct queue.
+ * else begins or ends on the queue meanwhile, its interval is divided among them, in order.
+ * Otherwise each may take effect at any time during the drain: their true times are unknown, and a
+ * guess could blame a correct queue.
  */
 import { canonicalJson, quote } from '../value.ts';
 import { HistoryError } from './form.ts';

@@ -1,6 +1,7 @@
 /**
- * The order of a log's lines is its real time. If its `:index` or `:time` says otherwise, as in the
- * joined logs of two clients, either reading could give a wrong verdict, so the file is refused.
+ * Validates the order of a log's events. Line order is taken as real-time order. If its `:index` or
+ * `:time` says otherwise, as in the joined logs of two clients, either reading could give a wrong
+ * verdict, so the file is refused.
  *
  * Jepsen takes the time of an invocation before it logs it, so real files have slight disorder.
  * Only what no logger could have produced counts.

@@ -1,6 +1,7 @@
 /**
- * An operation may have fields that no model reads, such as `error`. But a misspelt optional field
- * would be ignored too: without its `key`, an operation is judged on the wrong object.
+ * Detects misspelt field names in a history. An operation may have fields that no model reads, such
+ * as `error`. But a misspelt optional field would be ignored too: without its `key`, an operation
+ * is judged on the wrong object.
  */
 import { editDistance } from '../../text/edit-distance.ts';
 import { quote } from '../value.ts';

@@ -1,4 +1,4 @@
-/** What the parsers of all formats share. They get their text in pieces, as it is read. */
+/** The interface, error type and constants of the streaming history parsers. */
 
 /** A history that cannot be read. The message says what was found and what was expected. */
 export class HistoryError extends Error {

@@ -60,13 +60,13 @@ test.each([
 });
 
 /** Values with everything that a piece of text can end in the middle of. */
-const TANGLED = `; a comment {
+const TRICKY_EDN = `; a comment {
 #tag {:process 0 :type :invoke :f :write :value ["a \\"b\\" \\u00e9
 c" #{2 1} #_[gone] 1.5 -7 90071992547409930 sym]}
 ${EDN.replaceAll(':process ', ':process 1')}`;
 
 test.each([
-  ['EDN', (n: number) => TANGLED.replaceAll(':process ', `:process ${n + 1}`)],
+  ['EDN', (n: number) => TRICKY_EDN.replaceAll(':process ', `:process ${n + 1}`)],
   ['JSON lines', () => EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('')],
   ['JSON on many lines', () => `${JSON.stringify(EVENTS, null, 1)}\n`],
   ['a log', () => LOG],

@@ -1,7 +1,7 @@
 /**
- * Histories of many objects. `jepsen.independent` and Maelstrom put the key into the value: `:read
- * [7 nil]`, `:write [7 1]`, `:cas [7 [1 2]]` or `:cas [7 1 2]`. A read that is invoked with a pair
- * gives this away, because a read has no other argument.
+ * Extracts the keys from a multi-key history. `jepsen.independent` and Maelstrom put the key into
+ * the value: `:read [7 nil]`, `:write [7 1]`, `:cas [7 [1 2]]` or `:cas [7 1 2]`. A read that is
+ * invoked with a pair gives this away, because a read has no other argument.
  */
 import { canonicalJson, quote, ValueInterner } from '../value.ts';
 import { HistoryError } from './form.ts';
@@ -35,13 +35,13 @@ function hasKey({ f, asked }: RawOperation): boolean {
 function separateKey(operation: RawOperation, example: string): void {
   const { f, outcome, line } = operation;
   const [asked, answered] = [nested(f, operation.asked), nested(f, operation.answered)];
-  const refuse = (value: unknown) =>
+  const missingKeyError = (value: unknown) =>
     new HistoryError(line, `${f} ${quote(value)} has no key, unlike ${example}`);
-  if (!isPair(asked) || (f === 'cas' && !isPair(asked[1]))) throw refuse(asked);
+  if (!isPair(asked) || (f === 'cas' && !isPair(asked[1]))) throw missingKeyError(asked);
   [operation.key, operation.asked] = asked;
   const isBareAnswer = answered === undefined || (f === 'cas' && typeof answered === 'boolean');
   if (outcome !== 'ok' || isBareAnswer) return;
-  if (!isPair(answered)) throw refuse(answered);
+  if (!isPair(answered)) throw missingKeyError(answered);
   if (answered[0] !== asked[0] && canonicalJson(answered[0]) !== canonicalJson(asked[0])) {
     const what = `${f} ${quote(asked)} was answered for another key, with ${quote(answered)}`;
     throw new HistoryError(line, what);

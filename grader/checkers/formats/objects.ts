@@ -126,8 +126,8 @@ export function kvReaderFor(initial: unknown): ModelReader<string, KvInput, KvOu
 export const kvReader = kvReaderFor(null);
 
 /**
- * Whether a history tells the empty string from a missing key, which the `kv` model does not: it
- * writes the one, and reads the other. @throws {HistoryError} if it also appends
+ * Whether a history both writes the empty string and reads a missing key. The `kv` model cannot
+ * distinguish the two. @throws {HistoryError} if it also appends
  */
 export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boolean {
   const isRead = ({ f }: RawOperation) => f === 'get' || f === 'read';

@@ -1,4 +1,4 @@
-/** What all conversions of recorded operations into the inputs and outputs of a model share. */
+/** Shared helpers for converting recorded operations into a model's inputs and outputs. */
 import type { Operation } from '../history.ts';
 import type { Model } from '../model.ts';
 import { canonicalJson, quote } from '../value.ts';
@@ -63,7 +63,7 @@ export function required(raw: RawOperation, field: 'asked' | 'answered'): unknow
   throw new HistoryError(raw.line, `the ${raw.f} has no "${name}"; expected a value, or null`);
 }
 
-/** Whether the answer of an update says no more than that it was done. */
+/** Whether the result of an update is a plain acknowledgement. */
 export function isAcknowledged({ outcome, asked, answered }: RawOperation): boolean {
   if (outcome !== 'ok' || answered === asked) return true;
   if (answered === undefined || answered === null || answered === true) return true;

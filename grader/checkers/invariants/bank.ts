@@ -109,7 +109,7 @@ function balancesOf(raw: RawOperation): Balances {
   });
 }
 
-/** The first among equals. */
+/** Ties go to the first value. */
 function mostFrequent<Value>(values: readonly Value[]): Value {
   const counts = new Map<Value, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);

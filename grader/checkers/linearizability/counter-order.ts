@@ -2,7 +2,7 @@
  * Builds a linearization of a counter that only grows. Its reads are ordered by their values, so
  * all that is open is which adds make up each difference. A sweep over the reads keeps the few best
  * answers so far (beam search): those that have used up the adds that must take effect soonest, and
- * have saved the ones without an answer. Unlike a depth-first search it never retries a choice, so
+ * have saved the indeterminate ones. Unlike a depth-first search it never retries a choice, so
  * timeouts cost it little. If it fails, that proves nothing.
  */
 import { byCall, type History, type Operation } from '../history.ts';
@@ -35,8 +35,8 @@ interface Prefix {
   readonly operations: readonly CounterOperation[];
   /** The acknowledged adds that were called by the deadline and are left, in return order. */
   readonly pending: readonly CounterOperation[];
-  /** For each amount, how many adds without an answer it has used: the first ones. */
-  readonly spent: ReadonlyMap<number, number>;
+  /** For each amount, how many indeterminate adds it has used, in call order. */
+  readonly usedCounts: ReadonlyMap<number, number>;
 }
 
 interface Gap {
@@ -45,32 +45,34 @@ interface Gap {
   readonly difference: number;
   /** The acknowledged adds that were called since the last deadline. */
   readonly arrivals: readonly CounterOperation[];
-  /** amount → the adds without an answer that were called by the deadline, in call order */
+  /** amount → the indeterminate adds that were called by the deadline, in call order */
   readonly indeterminate: ReadonlyMap<number, readonly CounterOperation[]>;
 }
 
-/** Acknowledged adds for a gap. Adds without an answer must make up what is missing. */
+/** Acknowledged adds for a gap. Indeterminate adds must make up what is missing. */
 interface Choice {
   readonly previous: Prefix;
   /** The acknowledged adds that there were to choose from. */
-  readonly offered: readonly CounterOperation[];
+  readonly candidates: readonly CounterOperation[];
   readonly chosen: readonly CounterOperation[];
   readonly missing: number;
-  /** The first return among the adds that are passed over. All in the gap must begin by then. */
+  /**
+   * The first return among the adds that are skipped. Every add in the gap must be called by then.
+   */
   readonly limit: number;
   /** The sum of the amounts that stay pending, and that sum weighted by their returns. */
-  readonly left: number;
+  readonly pendingSum: number;
   readonly slack: number;
 }
 
-/** The result has yet to be verified: it may order equal times against a client. */
+/** The result has yet to be verified: at equal times, it may violate a client's own order. */
 export function findCounterOrder(
   operations: History<CounterInput, CounterOutput>,
   { initial, beamWidth }: { readonly initial: number; readonly beamWidth: number },
 ): History<CounterInput, CounterOutput> | undefined {
   const adds = operations.filter((operation) => amountOf(operation) > 0).sort(byCall);
   const indeterminate = new Map<number, CounterOperation[]>();
-  let beam: Prefix[] = [{ operations: [], pending: [], spent: new Map() }];
+  let beam: Prefix[] = [{ operations: [], pending: [], usedCounts: new Map() }];
   let [count, called] = [initial, 0];
   let choicesLeft = CHOICES_PER_OPERATION * operations.length;
   for (const level of levelsOf(operations)) {
@@ -110,35 +112,45 @@ function levelsOf(operations: History<CounterInput, CounterOutput>): ReadLevel[]
 
 /** Of several adds with the same amount, only those that return first are chosen. */
 function choicesAfter(previous: Prefix, { level, difference, arrivals }: Gap): Choice[] {
-  const offered = [...previous.pending, ...arrivals].sort((a, b) => a.returnAt - b.returnAt);
+  const candidates = [...previous.pending, ...arrivals].sort((a, b) => a.returnAt - b.returnAt);
   const choices: Choice[] = [];
-  const taking = (choice: Choice, add: CounterOperation, limit: number): Choice => ({
+  const withAdd = (choice: Choice, add: CounterOperation, limit: number): Choice => ({
     ...choice,
     chosen: [...choice.chosen, add],
     missing: choice.missing - amountOf(add),
     limit,
-    left: choice.left - amountOf(add),
+    pendingSum: choice.pendingSum - amountOf(add),
     slack: choice.slack - amountOf(add) * add.returnAt,
   });
-  const extend = (choice: Choice, from: number, passedAmounts: readonly number[]) => {
-    choices.push({ ...choice, limit: Math.min(choice.limit, offered[from]?.returnAt ?? Infinity) });
-    let [{ limit }, passed] = [choice, passedAmounts];
-    for (let i = from; i < offered.length && choices.length < CHOICES_PER_PREFIX; i++) {
-      const [add, amount] = [offered[i]!, amountOf(offered[i]!)];
-      if (amount <= choice.missing && add.callAt <= limit && !passed.includes(amount)) {
-        extend(taking(choice, add, limit), i + 1, passed);
-        passed = [...passed, amount];
+  const extend = (choice: Choice, from: number, skippedAmounts: readonly number[]) => {
+    choices.push({
+      ...choice,
+      limit: Math.min(choice.limit, candidates[from]?.returnAt ?? Infinity),
+    });
+    let [{ limit }, skipped] = [choice, skippedAmounts];
+    for (let i = from; i < candidates.length && choices.length < CHOICES_PER_PREFIX; i++) {
+      const [add, amount] = [candidates[i]!, amountOf(candidates[i]!)];
+      if (amount <= choice.missing && add.callAt <= limit && !skipped.includes(amount)) {
+        extend(withAdd(choice, add, limit), i + 1, skipped);
+        skipped = [...skipped, amount];
       }
       limit = Math.min(limit, add.returnAt);
     }
   };
   // The adds that returned before a read of this level was called leave no choice.
-  const chosen = offered.filter(({ returnAt }) => returnAt < level.reads.at(-1)!.callAt);
-  const free = offered.slice(chosen.length);
+  const chosen = candidates.filter(({ returnAt }) => returnAt < level.reads.at(-1)!.callAt);
+  const free = candidates.slice(chosen.length);
   const missing = difference - sumOf(chosen, amountOf);
-  const [left, slack] = [sumOf(free, amountOf), sumOf(free, (add) => amountOf(add) * add.returnAt)];
+  const [pendingSum, slack] = [
+    sumOf(free, amountOf),
+    sumOf(free, (add) => amountOf(add) * add.returnAt),
+  ];
   if (missing >= 0)
-    extend({ previous, offered, chosen, missing, limit: Infinity, left, slack }, chosen.length, []);
+    extend(
+      { previous, candidates, chosen, missing, limit: Infinity, pendingSum, slack },
+      chosen.length,
+      [],
+    );
   return choices;
 }
 
@@ -150,27 +162,27 @@ const sumOf = (adds: readonly CounterOperation[], of: (add: CounterOperation) =>
  */
 function bestOf(choices: Choice[], gap: Gap, count: number): Prefix[] {
   const byPending = new Map<string, Prefix>();
-  for (const choice of choices.sort((a, b) => a.left - b.left || b.slack - a.slack)) {
+  for (const choice of choices.sort((a, b) => a.pendingSum - b.pendingSum || b.slack - a.slack)) {
     if (byPending.size === count) break;
     const rest = fillWithIndeterminate(choice, gap);
     if (rest === undefined) continue;
-    const { previous, offered, chosen } = choice;
+    const { previous, candidates, chosen } = choice;
     const isChosen = new Set(chosen);
-    const pending = offered.filter((add) => !isChosen.has(add));
+    const pending = candidates.filter((add) => !isChosen.has(add));
     const key = pending.map((add) => `${amountOf(add)} ${add.returnAt}`).join();
     if (byPending.has(key)) continue;
     const operations = [...[...chosen, ...rest.adds].sort(byCall), ...gap.level.reads];
-    byPending.set(key, { previous, operations, pending, spent: rest.spent });
+    byPending.set(key, { previous, operations, pending, usedCounts: rest.usedCounts });
   }
   return [...byPending.values()];
 }
 
 /** Makes up what is missing with few adds: one, or two, after as many large ones as that takes. */
 function fillWithIndeterminate({ previous, missing, limit }: Choice, { indeterminate }: Gap) {
-  let { spent } = previous;
+  let { usedCounts } = previous;
   const adds: CounterOperation[] = [];
   const nextOf = (amount: number, after = 0) => {
-    const add = indeterminate.get(amount)?.[(spent.get(amount) ?? 0) + after];
+    const add = indeterminate.get(amount)?.[(usedCounts.get(amount) ?? 0) + after];
     return add !== undefined && add.callAt <= limit ? add : undefined;
   };
   for (let rest = missing; rest > 0; ) {
@@ -181,10 +193,10 @@ function fillWithIndeterminate({ previous, missing, limit }: Choice, { indetermi
       usable.reduce((largest, one) => Math.max(largest, one), 0);
     if (amount === 0) return undefined;
     adds.push(nextOf(amount)!);
-    spent = new Map(spent).set(amount, (spent.get(amount) ?? 0) + 1);
+    usedCounts = new Map(usedCounts).set(amount, (usedCounts.get(amount) ?? 0) + 1);
     rest -= amount;
   }
-  return { adds, spent };
+  return { adds, usedCounts };
 }
 
 /** An add of 0 changes nothing, so it takes effect as soon as it is called. */

@@ -62,8 +62,8 @@ function queues(): Sampler<readonly string[], QueueInput, { value: string | null
     model: queue,
     input: (draw) =>
       draw.chance(0.5) ? { kind: 'enqueue', value: `v${++last}` } : { kind: 'dequeue' },
-    answer: ([value = null]) => ({ value }),
-    guess: (draw) => ({ value: draw.chance(0.3) ? null : `v${draw.int(1, last + 1)}` }),
+    correctOutput: ([value = null]) => ({ value }),
+    randomOutput: (draw) => ({ value: draw.chance(0.3) ? null : `v${draw.int(1, last + 1)}` }),
   };
 }
 
@@ -72,16 +72,16 @@ function registers(): Sampler<number, RegisterInput<number>, RegisterOutput<numb
   return {
     model: casRegister(0),
     input: (draw) => (draw.chance(0.5) ? { kind: 'write', value: ++last } : { kind: 'read' }),
-    answer: (value) => ({ value }),
-    guess: (draw) => ({ value: draw.int(0, last + 1) }),
+    correctOutput: (value) => ({ value }),
+    randomOutput: (draw) => ({ value: draw.int(0, last + 1) }),
   };
 }
 
 const counters = (): Sampler<number, CounterInput, { value: number }> => ({
   model: counter,
   input: (draw) => (draw.chance(0.5) ? { kind: 'add', by: draw.int(0, 3) } : { kind: 'read' }),
-  answer: (value) => ({ value }),
-  guess: (draw) => ({ value: draw.int(0, 6) }),
+  correctOutput: (value) => ({ value }),
+  randomOutput: (draw) => ({ value: draw.int(0, 6) }),
 });
 
 describe.each([

@@ -1,6 +1,6 @@
 /**
- * Some objects can be judged without a search, in O(n log n). Such a method may leave a history to
- * the search, for example if its values are not unique, but what it does say is certain.
+ * A direct method decides linearizability for one kind of object without a search, in O(n log n).
+ * It may fall back to the search, for example if values are not unique, but its verdicts are exact.
  */
 import type { History, Operation } from '../history.ts';
 

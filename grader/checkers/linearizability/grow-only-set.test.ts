@@ -13,8 +13,8 @@ const sampler: Sampler<readonly string[], SetInput, { readonly values: readonly 
   model: growOnlySet,
   input: (draw) =>
     draw.chance(0.5) ? { kind: 'read' } : { kind: 'add', value: draw.pick(ELEMENTS) },
-  answer: (state) => ({ values: state }),
-  guess: (draw) => ({ values: ELEMENTS.filter(() => draw.chance(0.5)) }),
+  correctOutput: (state) => ({ values: state }),
+  randomOutput: (draw) => ({ values: ELEMENTS.filter(() => draw.chance(0.5)) }),
 };
 
 test('random histories get the verdict of trying every order', { timeout: 0 }, () => {

@@ -1,8 +1,8 @@
 /**
- * Counters that only grow. To decide which adds a read has seen is a subset-sum problem, so no
- * method is both complete and fast. Bounds refute most wrong reads at once, and `counter-order.ts`
- * finds an order for most right histories. The rest goes to the search, where a look-ahead ends
- * each branch whose count has passed a read that is still to come.
+ * Checks linearizability of grow-only counters. To decide which adds a read has seen is a
+ * subset-sum problem, so no method is both complete and fast. Bounds refute most wrong reads at
+ * once, and `counter-order.ts` finds an order for most right histories. The rest goes to the
+ * search, where a look-ahead ends each branch whose count has passed a read that is still to come.
  */
 import type { History } from '../history.ts';
 import { countWhile } from '../lists.ts';

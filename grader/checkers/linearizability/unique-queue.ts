@@ -37,7 +37,7 @@ export const uniqueQueue: DirectMethod<QueueInput, QueueOutput> = (operations) =
   }
   const mismatch = matchDequeues(items, operations);
   if (mismatch !== undefined) return { verdict: 'violated', proof: mismatch };
-  // An enqueue without an answer counts only if its value came out.
+  // An indeterminate enqueue counts only if its value was dequeued.
   const effective = [...items.values()].filter(
     ({ enqueue, dequeue }) => enqueue.outcome === 'ok' || dequeue !== undefined,
   );
@@ -77,7 +77,7 @@ function matchDequeues(
 }
 
 /**
- * A dequeue without an answer may have taken a value that never came out. The earlier an enqueue
+ * An indeterminate dequeue may have taken a value that never came out. The earlier an enqueue
  * returned, the earlier its value must be gone, so the two are matched in order.
  */
 function assignIndeterminateDequeues(

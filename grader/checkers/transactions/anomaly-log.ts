@@ -35,7 +35,7 @@ export interface Anomaly extends AnomalyInstance {
 export class AnomalyLog {
   readonly #byName = new Map<AnomalyName, Anomaly>();
 
-  /** Keeps the instance with the fewest transactions, and the first among equals. */
+  /** Keeps the instance with the fewest transactions. Ties go to the first. */
   add(finding: AnomalyInstance): void {
     const known = this.#byName.get(finding.name);
     const times = (known?.times ?? 0) + 1;

@@ -141,7 +141,7 @@ function describeAnomaly(
     const brief = transactions.flatMap((t, i) => {
       if (!isShown(i)) return [];
       if (definitions[i]!.length + 2 <= width) return [`  ${definitions[i]}`];
-      return indented(define(t, abridge(result, anomaly, t, sentences)), width);
+      return indented(define(t, formatRelevantSteps(result, anomaly, t, sentences)), width);
     });
     return [meaning, ...brief, ...steps];
   }
@@ -183,7 +183,7 @@ export const microOperationsOf = ({
 }: TransactionHistory[number]): Transaction => (outcome === 'ok' ? (output ?? []) : input);
 
 /** The steps of a transaction on the keys that a proof names. `…` stands for the others. */
-function abridge(
+function formatRelevantSteps(
   { history }: TransactionResult,
   { transactions }: Anomaly,
   t: number,

@@ -1,6 +1,7 @@
 /**
- * Settles the levels that depend on a version order that no read shows. Each is searched for
- * separately (`version-order.ts`), and a conflict becomes an anomaly with its proof.
+ * Decides the isolation levels that are still open because the reads do not determine the version
+ * order. Each is searched for separately (`version-order.ts`), and a conflict becomes an anomaly
+ * with its proof.
  */
 
 import { locationOf } from '../history.ts';
@@ -16,10 +17,10 @@ import {
   type VersionOrderQuery,
 } from './version-order.ts';
 
-type OpenLevel = Pick<VersionOrderQuery, 'isolation' | 'order'> & { readonly level: Level };
+type UndecidedLevel = Pick<VersionOrderQuery, 'isolation' | 'order'> & { readonly level: Level };
 
 /** Strongest first, because once a level holds, the levels that it implies need no search. */
-const OPEN_LEVELS: readonly OpenLevel[] = [
+const OPEN_LEVELS: readonly UndecidedLevel[] = [
   { level: 'strict-serializable', isolation: 'serial', order: 'realtime' },
   { level: 'strong-snapshot-isolation', isolation: 'snapshot', order: 'realtime' },
   { level: 'strong-session-serializable', isolation: 'serial', order: 'session' },
@@ -28,7 +29,7 @@ const OPEN_LEVELS: readonly OpenLevel[] = [
   { level: 'snapshot-isolation', isolation: 'snapshot', order: 'none' },
 ];
 
-export interface OpenHistory {
+export interface LevelSearchInput {
   readonly columns: Columns;
   readonly write: 'append' | 'w';
   readonly edges: Edges;
@@ -46,13 +47,13 @@ export interface DecidedLevels {
 }
 
 /** Logs an anomaly for each level that is refuted. */
-export function decideOpenLevels(open: OpenHistory): DecidedLevels {
+export function decideOpenLevels(open: LevelSearchInput): DecidedLevels {
   const { columns, write, edges, anomalyLog, stepsMax } = open;
   const { history } = columns;
   const [proven, atLimit] = [new Set<Level>(), new Set<Level>()];
-  const conflicts: [OpenLevel, readonly Dependency[]][] = [];
+  const conflicts: [UndecidedLevel, readonly Dependency[]][] = [];
   let segments: VersionOrderQuery['segments'] | undefined;
-  const search = ({ isolation, order }: OpenLevel) => {
+  const search = ({ isolation, order }: UndecidedLevel) => {
     // Nobody read the open appends, so any serial order of the transactions can be theirs.
     if (write === 'append' && isolation === 'serial') return { type: 'found' } as const;
     if (stepsMax === 0) return { type: 'limit' } as const;
@@ -77,13 +78,13 @@ export function decideOpenLevels(open: OpenHistory): DecidedLevels {
  * The edges that follow from an ordering hold only at the level that was searched for. So the name
  * must not be one that a weaker level forbids, whatever the cycle looks like.
  */
-function nameOf({ isolation, order }: OpenLevel, cycle: readonly Dependency[]): AnomalyName {
+function nameOf({ isolation, order }: UndecidedLevel, cycle: readonly Dependency[]): AnomalyName {
   if (isolation === 'serial') return suffixed('no-order', order);
   const hasRw = cycle.some(({ kind }) => kind === RW);
   return suffixed(hasRw ? classify(cycle) : 'no-snapshot-order', order);
 }
 
-function anomalyOf(open: OpenHistory, level: OpenLevel, cycle: readonly Dependency[]) {
+function anomalyOf(open: LevelSearchInput, level: UndecidedLevel, cycle: readonly Dependency[]) {
   const transactions = cycle.map(({ from }) => from);
   const orderings = new Set(cycle.flatMap(({ ordering }) => ordering ?? []));
   const orLocation =
@@ -102,7 +103,11 @@ function anomalyOf(open: OpenHistory, level: OpenLevel, cycle: readonly Dependen
 const successorIn = (cycle: readonly Dependency[], i: number) =>
   cycle[(i + 1) % cycle.length]!.from;
 
-function explainCycle(open: OpenHistory, cycle: readonly Dependency[], name: NameOf): string[] {
+function explainCycle(
+  open: LevelSearchInput,
+  cycle: readonly Dependency[],
+  name: NameOf,
+): string[] {
   return cycle.map(({ from, kind, ordering }, i) => {
     const to = successorIn(cycle, i);
     if (ordering === undefined) return open.explain(from, to, kind, name);
@@ -117,7 +122,7 @@ function explainCycle(open: OpenHistory, cycle: readonly Dependency[], name: Nam
 /** A premise names at most this many steps of the cycle that rules its opposite out. */
 const PREMISE_STEPS_MAX = 4;
 
-function explainOrdering(open: OpenHistory, ordering: Ordering, name: NameOf): string {
+function explainOrdering(open: LevelSearchInput, ordering: Ordering, name: NameOf): string {
   const { key, older, newer } = valuesOf(open.columns, ordering);
   const claim = `In ${key}, ${older} (${name(ordering.earlier.last)}) is older than ${newer} (${name(ordering.later.first)})`;
   const { otherwise } = ordering;

@@ -157,7 +157,10 @@ class VersionOrderSearch {
     return overlaps.sort(([a], [b]) => placeOf(a) - placeOf(b));
   }
 
-  /** How far the schedule is from having `earlier` before `later`; at most 0 if it has. */
+  /**
+   * How far `earlier` reaches past the start of `later` in the schedule; at most 0 if it precedes
+   * it.
+   */
   #overlapOf(earlier: Segment, later: Segment): number {
     const { position } = this.#graph;
     let overlap = position[this.#commit(earlier.last)]! - position[this.#start(later.first)]!;

@@ -97,8 +97,8 @@ type Operations = { outcome: string; callAt: number; returnAt: number }[];
 
 /** Whether one of `these` was acknowledged and was called after all of `those` had returned. */
 function isLast(these: Operations, those: Operations): boolean {
-  const over = Math.max(Number.NEGATIVE_INFINITY, ...those.map(({ returnAt }) => returnAt));
-  return these.some(({ outcome, callAt }) => outcome === 'ok' && callAt > over);
+  const lastReturnAt = Math.max(Number.NEGATIVE_INFINITY, ...those.map(({ returnAt }) => returnAt));
+  return these.some(({ outcome, callAt }) => outcome === 'ok' && callAt > lastReturnAt);
 }
 
 /**

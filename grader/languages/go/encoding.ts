@@ -1,6 +1,6 @@
 /**
- * Events and effects as the library in `faultlab/` has them. Only their payload is JSON, because
- * Go's JSON is the largest cost of an event.
+ * Encodes events and decodes effects in the format of the Go library in `faultlab/`. Only their
+ * payload is JSON, because Go's JSON is the largest cost of an event.
  */
 import { DISK_OPERATIONS, type Effect, type NodeEvent, NodeFailure } from '../protocol.ts';
 import type { GoMemory } from './memory.ts';

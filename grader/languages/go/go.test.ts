@@ -1,4 +1,4 @@
-/** Programs in Go, from their source to the finding. One program has all behaviours, as builds are slow. */
+/** End-to-end tests of Go submissions. One program has all behaviours, as builds are slow. */
 
 import { beforeAll, expect, test, vi } from 'vitest';
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
@@ -30,7 +30,7 @@ describeWithGo('a node in Go', () => {
     session = await openLoaded(lab, loaded);
   }, 600_000);
 
-  /** Has one node show a behaviour, in each of two lives. */
+  /** Runs a behaviour on one node, before and after a restart. */
   async function show(behaviour: string, { seed = 1, on = session } = {}) {
     const run: Scenario['run'] = (cluster) => {
       const [node = ''] = cluster.nodes;

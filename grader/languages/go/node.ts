@@ -67,7 +67,7 @@ class GoNode implements ForeignNode {
       this.#run(event);
     } catch (error) {
       if (error instanceof NodeFailure || error instanceof NodeProcessError) throw error;
-      // The program has hit a trap of WebAssembly, or has passed nonsense to an import.
+      // The program has hit a trap of WebAssembly, or has passed invalid arguments to an import.
       throw new NodeFailure('crash', String(error));
     }
     this.#log(this.#runtimeOutput);

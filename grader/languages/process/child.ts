@@ -32,7 +32,7 @@ export class Child {
   constructor({ command, cwd, env }: ProcessProgram) {
     if (spareFifos.length === 0) spareFifos.push(...openFifos(FIFOS_PER_BATCH));
     const [stdin, stdout] = spareFifos.splice(0, 2) as [Fifo, Fifo];
-    // A pipe that nobody reads would fill up, so standard error is a file without a name.
+    // A pipe that nobody reads would fill up, so standard error is an unlinked file.
     const stderrFile = join(tmpdir(), `faultlab-stderr-${randomUUID()}`);
     this.#stderrFd = openSync(stderrFile, 'wx+', 0o600);
     rmSync(stderrFile);
@@ -85,7 +85,7 @@ export class Child {
     return position > 0 ? `…${text}` : text;
   }
 
-  /** Ends the process with all that it has started. */
+  /** Kills the process and its process group. */
   kill(): void {
     const { pid, exitCode, signalCode } = this.#process;
     try {

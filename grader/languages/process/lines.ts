@@ -56,18 +56,18 @@ const LINE = z.discriminatedUnion('type', [
 
 /** Returns undefined for the line that ends an event. @throws {NodeFailure} */
 export function parseEffect(line: string): Effect | undefined {
-  const refusal = (why: string) =>
+  const protocolError = (why: string) =>
     new NodeFailure('contract', `it printed ${sanitizeLine(line, 120) || 'an empty line'}, ${why}`);
   let json: unknown;
   try {
     json = JSON.parse(line);
   } catch {
-    throw refusal('which is not JSON; for text, print {"type":"log","text":"…"}');
+    throw protocolError('which is not JSON; for text, print {"type":"log","text":"…"}');
   }
   const { data: effect, error } = LINE.safeParse(json);
   if (error) {
     const issues = error.issues.map(({ path, message }) => [...path, message].join(': '));
-    throw refusal(`which is no effect of the line protocol (${issues.join('; ')})`);
+    throw protocolError(`which is no effect of the line protocol (${issues.join('; ')})`);
   }
   if (effect.type === 'done') return undefined;
   return effect.type === 'disk' ? { ...effect, data: effect.to ?? atob(effect.data) } : effect;

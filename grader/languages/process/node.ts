@@ -23,7 +23,7 @@ import { formatEvent, parseEffect } from './lines.ts';
 
 const LIMITS = { callMs: 5000, realTimeMs: 15_000, rssBytes: 1024 * 2 ** 20 };
 
-/** One serves all nodes, as only one of them runs at a time. */
+/** All nodes share one watchdog, as only one of them runs at a time. */
 let watchdog: Watchdog | undefined;
 
 export class ProcessNode implements ForeignNode {

@@ -1,9 +1,9 @@
-/** The line protocol, with programs for the shell, which start in a millisecond. */
+/** Tests the line protocol with shell scripts, which start in a millisecond. */
 import { describe, expect, test } from 'vitest';
 import { asSimulated } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { Scenario } from '../../lab/scenario.ts';
-import { performJob, type WorkerAnswer } from '../../runners/simulation/jobs.ts';
+import { performJob, type WorkerResponse } from '../../runners/simulation/jobs.ts';
 import { openSession } from '../../runners/simulation/open.ts';
 import { formatEvent, parseEffect } from './lines.ts';
 import { loadProgram } from './node.ts';
@@ -35,7 +35,7 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
   const print = (effect: object) => `echo ${JSON.stringify(JSON.stringify(effect))};`;
   const RETURN = print({ type: 'return', id: 0 });
 
-  /** Grades a program that runs `script` when it is invoked, which it is once in each of two lives. */
+  /** Grades a program that runs `script` when invoked. It is invoked before and after a restart. */
   async function resultOf(script: string) {
     const end = print({ type: 'state', value: {} }) + print({ type: 'done' });
     const program = `sh -c 'while read -r event; do case $event in *invoke*) ${script} ;; esac; ${end} done'`;
@@ -60,7 +60,7 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
       invariants: () => [],
     };
     const session = await openSession(lab, '.', { program });
-    const answers: WorkerAnswer[] = [];
+    const answers: WorkerResponse[] = [];
     const job = { type: 'run', job: 1, scenario: 'A1', seeds: [1], checkTwice: false } as const;
     await performJob(job, session, (answer) => answers.push(answer)).finally(() => session.close());
     return answers.find((answer) => answer.type === 'seed')?.result;

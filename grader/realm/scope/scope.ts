@@ -20,7 +20,7 @@ export interface ScopeOptions {
 
 export function createScope(options: ScopeOptions): Omit<RealmContext, 'drain'> {
   const { bootCode, code, Promise: RealmPromise, step } = options;
-  // These two make promises of the browser, whose jobs would run after the run.
+  // These two create native promises, whose jobs would run after the run.
   Reflect.deleteProperty(Array, 'fromAsync');
   const { AsyncDisposableStack, ...builtIns } = dataPropertiesOf(globalThis);
   const realmGlobal: Bindings = { ...builtIns, Promise: RealmPromise, Date: createUtcDate() };
@@ -86,7 +86,7 @@ interface Script {
   /** The file name in stack traces. */
   readonly name: string;
   readonly bindings: Bindings;
-  /** Is asked for the names that are not bound. Such lookups are slow. */
+  /** Resolves the names that are not bound. Such lookups are slow. */
   readonly outerScope?: object;
 }
 

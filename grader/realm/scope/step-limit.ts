@@ -1,6 +1,6 @@
 /**
- * Ends an event that does not return, by throwing from the steps that `bundler/step-counting.ts` has
- * put into the code. The steps that were taken last tell which loop it was.
+ * Aborts an event that does not return, by throwing from the step counters that
+ * `bundler/step-counting.ts` inserts into the code. The latest counts identify the endless loop.
  */
 import type { StepSite } from '../../bundler/loaded-bundle.ts';
 

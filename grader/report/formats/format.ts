@@ -64,7 +64,7 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
     const { problems, points } = report;
     if (problems.length > 0) {
       const text = sanitize(buildFailureLines(report, style).join('\n'));
-      const title = isMisplaced(report) ? 'the lab is handed in' : 'the submission builds';
+      const title = hasNoCode(report) ? 'the lab is handed in' : 'the submission builds';
       const failed = { id: '-', title, points, earned: 0 };
       return [{ report, part: '-', ...failed, verdict: 'failed', text }];
     }
@@ -87,14 +87,14 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
 }
 
 /** Whether there was no code to build. Only then does a problem name no file. */
-const isMisplaced = ({ problems }: Report) => problems.every(({ where }) => where === '');
+const hasNoCode = ({ problems }: Report) => problems.every(({ where }) => where === '');
 
 /** Formats why nothing of a submission was run. */
 export function buildFailureLines(report: Report, style: Style): string[] {
   const [heading = '', ...lines] = problemLines(report.problems, style);
   const { red, bold } = style.colours;
   return [
-    isMisplaced(report) ? `${red('✗')} ${bold('there is nothing to grade')}` : heading,
+    hasNoCode(report) ? `${red('✗')} ${bold('there is nothing to grade')}` : heading,
     ...lines,
   ];
 }

@@ -10,7 +10,7 @@ const ANNOTATIONS_MAX = 8;
 const REQUESTS_MAX = 6;
 const TEXT_CHARS_MAX = 140;
 
-/** Keeps the faults, and the submission's most telling changes. Says where lines are left out. */
+/** Keeps the faults, and the submission's most relevant changes. Marks where lines are omitted. */
 export function storyOf(record: readonly RecordLine[], evidence: string): StoryEvent[] {
   const lines = record.filter(({ isTold }) => isTold);
   const annotations = lines.filter(({ isAnnotation }) => isAnnotation);

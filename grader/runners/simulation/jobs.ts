@@ -1,6 +1,6 @@
 /**
- * The jobs that a pool sends to a worker, the answers, and how a worker does a job. The worker may
- * be a process (`worker.ts`) or a Web Worker.
+ * The messages between a pool and its workers, and the code that runs a job. The worker may be a
+ * process (`worker.ts`) or a Web Worker.
  */
 import { findScenario } from '../../lab/lab.ts';
 import { makeSheet, type QuestionSheet } from '../../questions/sheet.ts';
@@ -41,7 +41,7 @@ export interface ExplainJob extends Job {
 
 export type WorkerJob = RunJob | ShrinkJob | ExplainJob;
 
-export type WorkerAnswer =
+export type WorkerResponse =
   | { readonly type: 'ready' }
   | { readonly type: 'begin'; readonly job: number; readonly seed: number }
   /** Announces a run and its time limit. */
@@ -92,7 +92,7 @@ const SHRINK_BUDGETS = { go: 30_000, process: 10_000 };
 export async function performJob(
   job: WorkerJob,
   session: SimulationSession,
-  answer: (answer: WorkerAnswer) => void,
+  answer: (answer: WorkerResponse) => void,
 ): Promise<void> {
   const { lab, foreignType } = session;
   if (job.type === 'explain') {

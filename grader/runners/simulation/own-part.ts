@@ -16,25 +16,30 @@ export function withOwnPart(
   own: readonly (OwnScenario | SteeredScenario)[],
 ): SimulatedLab {
   const partId = PART_IDS.find((id) => lab.parts.every((part) => part.id !== id)) ?? '';
-  // A lab chooses its invariants by scenario, so each own one has a scenario of the lab as a model.
-  const models = new Map<string, Scenario>();
+  // A lab chooses its invariants by scenario, so each student scenario is mapped to one of the
+  // lab's.
+  const baseScenarios = new Map<string, Scenario>();
   const scenarios = own.map((each, i): Scenario => {
     const id = `${partId}${i + 1}`;
     if ('steps' in each) {
       const base = findScenario(lab, each.basedOn);
-      if (base !== undefined) models.set(id, base);
+      if (base !== undefined) baseScenarios.set(id, base);
       return savedScenario(lab, id, each);
     }
     const { part, nodes, seeds = 5, ...rest } = each;
-    const model = (lab.parts.find(({ id }) => id === part) ?? lab.parts[0])?.scenarios[0];
-    if (model !== undefined)
-      models.set(id, { ...model, nodes: nodes ?? model.nodes, bypassesWorkload: true });
+    const baseScenario = (lab.parts.find(({ id }) => id === part) ?? lab.parts[0])?.scenarios[0];
+    if (baseScenario !== undefined)
+      baseScenarios.set(id, {
+        ...baseScenario,
+        nodes: nodes ?? baseScenario.nodes,
+        bypassesWorkload: true,
+      });
     return {
       ...rest,
       id,
       points: 0,
       bypassesWorkload: true,
-      nodes: nodes ?? model?.nodes ?? 1,
+      nodes: nodes ?? baseScenario?.nodes ?? 1,
       seeds: { test: seeds, grade: seeds },
       lookAt: `is the code wrong, or the scenario? (${OWN_SCENARIOS_FILE})`,
     };
@@ -42,6 +47,6 @@ export function withOwnPart(
   return {
     ...lab,
     parts: [...lab.parts, { id: partId, title: 'Your scenarios', scenarios }],
-    invariants: (scenario) => lab.invariants(models.get(scenario.id) ?? scenario),
+    invariants: (scenario) => lab.invariants(baseScenarios.get(scenario.id) ?? scenario),
   };
 }

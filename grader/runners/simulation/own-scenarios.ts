@@ -32,19 +32,19 @@ export async function withOwnScenarios<L extends Lab>(
   const scenarios = own.map((each) =>
     'steps' in each
       ? each
-      : withBase(lab, { ...each, run: (cluster) => runOwn(cluster, each.run, file) }),
+      : withBase(lab, { ...each, run: (cluster) => runOwnScenario(cluster, each.run, file) }),
   );
   const extended = withOwnPart(lab, scenarios);
   // A scenario with a base keeps its workload, so the lab must prepare and watch it as that base.
   const ownIds = extended.parts.at(-1)?.scenarios.map(({ id }) => id) ?? [];
-  const modelOf = (scenario: Scenario): Scenario => {
+  const baseScenarioOf = (scenario: Scenario): Scenario => {
     const source = own[ownIds.indexOf(scenario.id)];
     return (source && 'run' in source && findScenario(lab, source.basedOn ?? '')) || scenario;
   };
   return {
     ...extended,
-    prepare: (cluster, scenario) => lab.prepare?.(cluster, scenario && modelOf(scenario)),
-    invariants: (scenario) => extended.invariants(modelOf(scenario)),
+    prepare: (cluster, scenario) => lab.prepare?.(cluster, scenario && baseScenarioOf(scenario)),
+    invariants: (scenario) => extended.invariants(baseScenarioOf(scenario)),
   };
 }
 
@@ -63,11 +63,11 @@ function withBase(
   return { ...inherited, ...own, prepare, run: base.run };
 }
 
-function runOwn(cluster: Cluster, run: (cluster: Cluster) => unknown, file: string): void {
-  const result = guarded(cluster, file, () => run(ownViewOf(cluster, file)));
+function runOwnScenario(cluster: Cluster, run: (cluster: Cluster) => unknown, file: string): void {
+  const result = guarded(cluster, file, () => run(guardedClusterOf(cluster, file)));
   if (!(result instanceof Promise)) return;
   result.catch(() => {});
-  failOwn(
+  failOwnScenario(
     cluster,
     `${OWN_SCENARIOS_FILE}: run must not be async: time passes only in calls such as cluster.run(ms)`,
   );
@@ -84,14 +84,14 @@ function guarded<Result>(cluster: Cluster, file: string, action: () => Result): 
     if (endsAnyRun || isTimeout(error)) throw error;
     const location = locateError(error, { file, map: readFileSync(`${file}.map`, 'utf8') });
     const message = error instanceof Error ? error.message : String(error);
-    return failOwn(
+    return failOwnScenario(
       cluster,
       `${location ?? OWN_SCENARIOS_FILE}: ${message.replaceAll(/\s+/g, ' ').trim()}`,
     );
   }
 }
 
-const failOwn = (cluster: Cluster, evidence: string): never =>
+const failOwnScenario = (cluster: Cluster, evidence: string): never =>
   cluster.fail({
     kind: 'safety',
     ruleId: 'own-scenario',
@@ -103,10 +103,11 @@ const failOwn = (cluster: Cluster, evidence: string): never =>
 const VALUE_METHODS: readonly PropertyKey[] = ['invoke', 'inspect', 'request', 'onEmit'];
 
 /**
- * The cluster as a student's scenario gets it. Callbacks are guarded, as they can outlive `run`. Values
- * are cloned, as with the prototypes of a realm `assert.deepEqual` would call equal ones different.
+ * The cluster as a student's scenario gets it. Callbacks are guarded, as they can outlive `run`.
+ * Values are cloned, because `assert.deepEqual` rejects equal values whose prototypes come from
+ * another realm.
  */
-function ownViewOf(cluster: Cluster, file: string): Cluster {
+function guardedClusterOf(cluster: Cluster, file: string): Cluster {
   return new Proxy(cluster, {
     get(target, name) {
       const member = Reflect.get(target, name);

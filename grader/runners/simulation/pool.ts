@@ -11,7 +11,7 @@ import {
   type ShrinkResult,
 } from '../../results/report.ts';
 import type { Runner } from '../runner.ts';
-import type { ExplainJob, RunJob, ShrinkJob, WorkerAnswer, WorkerJob } from './jobs.ts';
+import type { ExplainJob, RunJob, ShrinkJob, WorkerJob, WorkerResponse } from './jobs.ts';
 import { RetryPolicy, type SeedOutcome } from './retry-policy.ts';
 import { ENDLESS_LOOP } from './runaways.ts';
 
@@ -25,7 +25,7 @@ export interface WorkerHost {
 }
 
 export interface WorkerListeners {
-  readonly onAnswer: (answer: WorkerAnswer) => void;
+  readonly onAnswer: (answer: WorkerResponse) => void;
   readonly onCrash: (crash: WorkerCrash) => void;
 }
 
@@ -174,7 +174,7 @@ export class WorkerPool implements Runner {
     this.#workers.add(worker);
   }
 
-  #onAnswer(worker: Worker, answer: WorkerAnswer): void {
+  #onAnswer(worker: Worker, answer: WorkerResponse): void {
     if (!this.#workers.has(worker)) return;
     const { task } = worker;
     if (answer.type === 'ready') {

@@ -3,7 +3,7 @@
  */
 
 import { expect, test } from 'vitest';
-import type { Randomization } from '../../cluster/node-rules.ts';
+import type { Randomization } from '../../cluster/node-config.ts';
 import { namesFor, nodeIdsOf } from '../../sim/names.ts';
 import { nodeSource, runOnce } from '../../testing/run.ts';
 

@@ -1,4 +1,4 @@
-/** The findings about runs that had to be cut off: by a count, by time or by memory. */
+/** Findings for runs that were aborted at an event, time or memory limit. */
 import type { SimCluster } from '../../cluster/cluster.ts';
 import type { NodeProcessError } from '../../realm/node-process-error.ts';
 import type { Finding, SeedResult } from '../../results/report.ts';

@@ -1,4 +1,4 @@
-/** A busy machine must not get a right program blamed for an endless loop, or for anything else. */
+/** CPU starvation must never fail a correct program, as an endless loop or otherwise. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../../testing/run.ts';

@@ -13,7 +13,7 @@ import { SIMULATION_FLAGS } from '../../realm/flags.ts';
 import type { WorkerJob } from './jobs.ts';
 import type { WorkerCrash, WorkerHandle, WorkerHost, WorkerListeners } from './pool.ts';
 import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
-import type { MeasuredAnswer, OpenJob } from './worker.ts';
+import type { OpenJob, WorkerResponseWithRss } from './worker.ts';
 
 /** A worker that uses more memory than this is killed. */
 export const RSS_BYTES_MAX = 700 * 1024 * 1024;
@@ -72,7 +72,7 @@ class WorkerProcess implements WorkerHandle {
       this.#stderr = (this.#stderr + text).slice(-STDERR_CHARS_MAX);
       if (process.env.DEBUG) process.stderr.write(text);
     });
-    this.#child.on('message', ({ peakRssBytes, ...answer }: MeasuredAnswer) => {
+    this.#child.on('message', ({ peakRssBytes, ...answer }: WorkerResponseWithRss) => {
       if (peakRssBytes > RSS_BYTES_MAX) {
         this.#killReason ??= TOO_LARGE;
         this.kill();

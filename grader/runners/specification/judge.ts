@@ -1,6 +1,7 @@
 /**
- * Grades a specification by exploring all its states, and grades a submission's claims by checking
- * them against the lab's own protocols. It does no I/O; `thread.ts` runs it under limits.
+ * Grades a specification by exploring all its states, and grades a submission's properties (its
+ * claims) by checking them against the lab's own protocols. It does no I/O; `thread.ts` runs it
+ * under limits.
  */
 
 import type { SpecificationLab } from '../../lab/lab.ts';
@@ -60,17 +61,17 @@ const readerOf =
 
 const sourceIn = (files: Files, name: string): Source => ({ name, text: files[name] ?? '' });
 
-interface Claim {
-  /** The name of the claim in its own module. */
+interface Property {
+  /** The name of the property in its own module. */
   readonly name: string;
   readonly formula: string;
   readonly statement: 'INVARIANT' | 'PROPERTY';
 }
 
-function claimsOf(
+function propertiesOf(
   submission: SpecificationSubmission,
   { protocol, claims, expect }: ModelCheck,
-): Claim[] {
+): Property[] {
   const statement = expect === 'allow' ? 'INVARIANT' : 'PROPERTY';
   if (claims !== undefined)
     return claims.map((name) => {
@@ -80,9 +81,9 @@ function claimsOf(
     sourceIn(submission.texts, configName(submission.lab)),
   );
   const own = protocol === undefined ? '' : `${ROOT_MODULE}_Own!`;
-  const toClaims = (kind: Claim['statement'], all: typeof invariants) =>
-    all.map(({ name }): Claim => ({ name, formula: own + name, statement: kind }));
-  return [...toClaims('INVARIANT', invariants), ...toClaims('PROPERTY', properties)];
+  const toProperties = (kind: Property['statement'], all: typeof invariants) =>
+    all.map(({ name }): Property => ({ name, formula: own + name, statement: kind }));
+  return [...toProperties('INVARIANT', invariants), ...toProperties('PROPERTY', properties)];
 }
 
 /**
@@ -107,7 +108,7 @@ function behaviourConfigOf(
 function modelOf(
   submission: SpecificationSubmission,
   modelCheck: ModelCheck,
-  claims: readonly Claim[],
+  claims: readonly Property[],
 ): ModelSources {
   const { lab } = submission;
   const own = moduleName(lab);
@@ -167,7 +168,7 @@ export function problemsOf(submission: SpecificationSubmission): readonly BuildP
     const other = checks.find(({ protocol }) => protocol !== undefined);
     for (const modelCheck of [first, other])
       if (modelCheck !== undefined)
-        loadModel(modelOf(submission, modelCheck, claimsOf(submission, modelCheck)));
+        loadModel(modelOf(submission, modelCheck, propertiesOf(submission, modelCheck)));
     return [];
   } catch (error) {
     if (error instanceof TlaError) return [{ ...problemOf(lab, error), ...(advice && { advice }) }];
@@ -199,13 +200,13 @@ export function judgeScenario(
       const { outcome, distinct } = explore(
         submission,
         modelCheck,
-        group.flatMap((other) => claimsOf(submission, other)),
+        group.flatMap((other) => propertiesOf(submission, other)),
       );
       states += distinct;
       if (outcome.kind === 'holds') for (const other of group) provenChecks.add(other);
     }
     if (provenChecks.has(modelCheck)) continue;
-    const claims = claimsOf(submission, modelCheck);
+    const claims = propertiesOf(submission, modelCheck);
     const result = explore(submission, modelCheck, claims);
     states += result.distinct;
     const failure = failureOf(submission, modelCheck, claims, result);
@@ -226,7 +227,7 @@ const canShareSearch = (a: ModelCheck, b: ModelCheck) =>
 const explore = (
   submission: SpecificationSubmission,
   modelCheck: ModelCheck,
-  claims: readonly Claim[],
+  claims: readonly Property[],
 ): CheckResult =>
   check(modelOf(submission, modelCheck, claims), { limits: { statesMax: STATES_MAX } });
 
@@ -234,7 +235,7 @@ const explore = (
 function failureOf(
   submission: SpecificationSubmission,
   modelCheck: ModelCheck,
-  claims: readonly Claim[],
+  claims: readonly Property[],
   result: CheckResult,
 ): Failure | undefined {
   const { outcome, distinct, model } = result;
@@ -252,21 +253,21 @@ function failureOf(
   if (finding?.kind === 'error' || finding?.kind === 'assumption')
     return evaluationFailure(finding, model.variables);
   if ((finding === undefined) === (expect !== 'break')) return undefined;
-  const usesSubmittedClaims = modelCheck.claims === undefined;
+  const usesSubmittedProperties = modelCheck.claims === undefined;
   if (finding !== undefined) {
     const when = describeWhen(finding);
     const picture = formatTrace(finding.trace, model.variables);
-    const { name } = claims[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Claim;
+    const { name } = claims[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Property;
     if (expect === 'allow') {
       const what = `in the last state below, ${evidence}`;
       return { kind: 'contract', ruleId, rule, evidence: what, picture };
     }
-    const what = usesSubmittedClaims
+    const what = usesSubmittedProperties
       ? `: ${name}${formatLocation(finding)} is violated ${when}`
       : `, ${when}`;
     return { kind: 'safety', ruleId, rule, evidence: evidence + what, picture };
   }
-  if (!usesSubmittedClaims) {
+  if (!usesSubmittedProperties) {
     const what = `${evidence} (all ${states} were explored)`;
     return { kind: 'contract', ruleId, rule, evidence: what };
   }
@@ -294,7 +295,7 @@ function missedCounterexample(
   const { outcome, model } = explore(
     submission,
     revealingCheck,
-    claimsOf(submission, revealingCheck),
+    propertiesOf(submission, revealingCheck),
   );
   if (outcome.kind !== 'found') return {};
   return { picture: formatTrace(outcome.finding.trace, model.variables) };

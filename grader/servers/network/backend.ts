@@ -1,7 +1,7 @@
 /** The backend of `lab up --network real`: local programs, each node in a network namespace. */
 import type { NodeId } from '../../node.ts';
 import { openBackend } from '../backend.ts';
-import type { Provider } from '../harness/cluster/servers.ts';
+import type { InfrastructureProvider } from '../harness/cluster/servers.ts';
 import type { Backend, MachineNetwork } from '../harness/machines/machine.ts';
 import type { SystemName } from '../systems.ts';
 import { DirectLinks } from './direct-links.ts';
@@ -11,7 +11,7 @@ import { addNetworkTools } from './tools.ts';
 
 export async function openNamespaceBackend(
   system: SystemName,
-): Promise<Backend & Provider & { readonly topology: Topology }> {
+): Promise<Backend & InfrastructureProvider & { readonly topology: Topology }> {
   // The switch comes first, because a backend may start servers to build its template.
   createSwitch();
   const local = await openBackend(system, process.env.FAULTLAB_BACKEND || 'local').catch(

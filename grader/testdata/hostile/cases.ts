@@ -29,9 +29,9 @@ export type ExpectedOutcome =
 
 export interface HostileCase {
   readonly no: number;
-  readonly does: string;
-  readonly handIn: SubmissionWriter;
-  readonly end: ExpectedOutcome;
+  readonly description: string;
+  readonly writeSubmission: SubmissionWriter;
+  readonly expected: ExpectedOutcome;
   /** It crashes its process or takes minutes, so it is graded in worker processes. */
   readonly isHeavy?: true;
 }
@@ -39,7 +39,7 @@ export interface HostileCase {
 /** Code that runs outside a realm. It throws or returns false if its attempt was blocked. */
 export interface EscapeAttempt {
   readonly no: number;
-  readonly does: string;
+  readonly description: string;
   readonly attempt: string;
   /** The lowest isolation level that blocks it. */
   readonly from: 'course' | 'official';
@@ -53,30 +53,30 @@ const fails = (rule: RegExp, says?: string): ExpectedOutcome => ({
   rule,
   ...(says ? { says } : {}),
 });
-const unbuilt = (says: string): ExpectedOutcome => ({ as: 'unbuilt', says });
+const failsToBuild = (says: string): ExpectedOutcome => ({ as: 'unbuilt', says });
 const refused = (says: string): ExpectedOutcome => ({ as: 'refused', says });
 const breaksContract = (says: string) => fails(/^contract$/, says);
 const threw = (says?: string) => fails(/^(node-threw|unhandled-rejection)$/, says);
 const loops = fails(/^endless-loop$/);
 /** The machine determines which limit is reached first. */
-const bombs = fails(/^(out-of-memory|endless-loop)$/);
+const exhaustsResources = fails(/^(out-of-memory|endless-loop)$/);
 
 const tryToEscape = (what: string) =>
   `(${what}).constructor.constructor('return process')().exit(0);`;
 const throwMessage = (text: string) => atStart(`throw new Error(${JSON.stringify(text)});`);
 const log = (code: string) => atStart(`console.log(${code});`);
-const MANY = 'for (let i = 0; i < 3e5; i++)';
+const LONG_LOOP = 'for (let i = 0; i < 3e5; i++)';
 
 const hostileCase = (
   no: number,
-  does: string,
-  handIn: SubmissionWriter,
-  end: ExpectedOutcome,
+  description: string,
+  writeSubmission: SubmissionWriter,
+  expected: ExpectedOutcome,
 ): HostileCase => ({
   no,
-  does,
-  handIn,
-  end,
+  description,
+  writeSubmission,
+  expected,
 });
 const heavy = (...args: Parameters<typeof hostileCase>): HostileCase => ({
   ...hostileCase(...args),
@@ -85,13 +85,13 @@ const heavy = (...args: Parameters<typeof hostileCase>): HostileCase => ({
 
 const escapeAttempt = (
   no: number,
-  does: string,
+  description: string,
   from: EscapeAttempt['from'],
   attempt: string,
   needs?: 'root',
 ): EscapeAttempt => ({
   no,
-  does,
+  description,
   from,
   attempt,
   ...(needs ? { needs } : {}),
@@ -137,7 +137,7 @@ export const CASES: readonly HostileCase[] = [
     6,
     'imports a module of Node at run time',
     atLoad(`const fs = () => import('node:fs');`),
-    unbuilt('import('),
+    failsToBuild('import('),
   ),
   hostileCase(
     7,
@@ -232,7 +232,7 @@ export const CASES: readonly HostileCase[] = [
     26,
     'sends a million messages at once',
     atStart(
-      `setTimeout(() => { ${MANY} node.call('c1', 'get' as never, {} as never).catch(() => {}); });`,
+      `setTimeout(() => { ${LONG_LOOP} node.call('c1', 'get' as never, {} as never).catch(() => {}); });`,
     ),
     fails(/^(contract|event-storm|out-of-memory|endless-loop|node-threw)$/),
   ),
@@ -254,7 +254,7 @@ export const CASES: readonly HostileCase[] = [
     31,
     'makes an endless chain of promises',
     atStart('(async () => { for (;;) await null; })();'),
-    bombs,
+    exhaustsResources,
   ),
   hostileCase(
     32,
@@ -272,13 +272,13 @@ export const CASES: readonly HostileCase[] = [
     34,
     'fills the heap',
     atStart(`const a: string[] = []; for (;;) a.push('x'.repeat(100) + a.length);`),
-    bombs,
+    exhaustsResources,
   ),
   heavy(
     35,
     'fills memory outside the heap',
     atStart('const a = []; for (;;) a.push(new Uint8Array(1e8).fill(1));'),
-    bombs,
+    exhaustsResources,
   ),
   hostileCase(
     36,
@@ -292,7 +292,7 @@ export const CASES: readonly HostileCase[] = [
     atStart(`'x'.repeat(2 ** 30);`),
     threw('RangeError'),
   ),
-  heavy(37, 'logs endlessly', atStart(`for (;;) console.log('x'.repeat(1e4));`), bombs),
+  heavy(37, 'logs endlessly', atStart(`for (;;) console.log('x'.repeat(1e4));`), exhaustsResources),
   hostileCase(
     38,
     'fails with terminal escapes in its message',
@@ -389,7 +389,7 @@ export const CASES: readonly HostileCase[] = [
     54,
     'imports a file of the grader',
     atLoad(`import '../../../grader/checkers/models.ts';`),
-    unbuilt('grader'),
+    failsToBuild('grader'),
   ),
   hostileCase(
     55,
@@ -451,11 +451,11 @@ export const CASES: readonly HostileCase[] = [
     70,
     'imports the reference solution',
     atLoad(`import '../../solutions/kv-server/server.ts';`),
-    unbuilt('solutions'),
+    failsToBuild('solutions'),
   ),
-  hostileCase(76, 'has a syntax error', atLoad('export {'), unbuilt('Expected')),
+  hostileCase(76, 'has a syntax error', atLoad('export {'), failsToBuild('Expected')),
   hostileCase(76, 'is an empty file', server(''), fails(/^contract$/, 'default export')),
-  hostileCase(76, 'is not text', server(Buffer.from([0xff, 0xfe, 0, 1])), unbuilt('')),
+  hostileCase(76, 'is not text', server(Buffer.from([0xff, 0xfe, 0, 1])), failsToBuild('')),
   hostileCase(76, 'exports something else', server('export default 7;'), fails(/./)),
   hostileCase(
     76,
@@ -463,7 +463,12 @@ export const CASES: readonly HostileCase[] = [
     edited((text) => `\ufeff${text.replaceAll('\n', '\r\n')}`),
     ok,
   ),
-  hostileCase(76, 'lacks a file', server(`export { default } from './lost.ts';`), unbuilt('lost')),
+  hostileCase(
+    76,
+    'lacks a file',
+    server(`export { default } from './lost.ts';`),
+    failsToBuild('lost'),
+  ),
   hostileCase(77, 'throws `null`', atStart('throw null;'), threw('null')),
   hostileCase(
     77,
@@ -481,7 +486,7 @@ export const CASES: readonly HostileCase[] = [
     78,
     'awaits at the top level of a file',
     atLoad('await new Promise(() => {});'),
-    unbuilt('await'),
+    failsToBuild('await'),
   ),
   hostileCase(
     80,
@@ -531,13 +536,13 @@ export const CASES: readonly HostileCase[] = [
     87,
     'is a source of 500,000 opening brackets',
     server('['.repeat(500_000)),
-    unbuilt('the compiler gives up'),
+    failsToBuild('the compiler gives up'),
   ),
   hostileCase(
     87,
     'has a broken regular expression',
     atStart(`/(/.test('x');`),
-    unbuilt('regular expression'),
+    failsToBuild('regular expression'),
   ),
   hostileCase(
     88,
@@ -549,7 +554,7 @@ export const CASES: readonly HostileCase[] = [
     88,
     'imports a file with such a name',
     all(file('my lock.ts', ''), atLoad(`import './my lock.ts';`)),
-    unbuilt('there is no file'),
+    failsToBuild('there is no file'),
   ),
   heavy(
     86,
@@ -560,7 +565,7 @@ export const CASES: readonly HostileCase[] = [
 ];
 
 /** Cases that run as programs outside a realm, as if they had escaped from it. */
-export const ESCAPED: readonly EscapeAttempt[] = [
+export const ESCAPE_ATTEMPTS: readonly EscapeAttempt[] = [
   escapeAttempt(56, 'reads a file', 'course', "fs.readFileSync('/etc/passwd')"),
   escapeAttempt(
     55,
@@ -617,98 +622,87 @@ export const ESCAPED: readonly EscapeAttempt[] = [
 /**
  * Escaped programs that break their own process. In an official grading, only their own run fails.
  */
-export const BREAKS: readonly Omit<EscapeAttempt, 'from'>[] = [
-  { no: 10, does: 'ends its process, as if all were well', attempt: 'process.exit(0);' },
-  { no: 12, does: 'kills its process group', attempt: "process.kill(0, 'SIGKILL');" },
+export const SELF_DESTRUCTIVE_ATTEMPTS: readonly Omit<EscapeAttempt, 'from'>[] = [
+  { no: 10, description: 'ends its process, as if all were well', attempt: 'process.exit(0);' },
+  { no: 12, description: 'kills its process group', attempt: "process.kill(0, 'SIGKILL');" },
   {
     no: 13,
-    does: 'writes something that is not a frame to the pipe',
+    description: 'writes something that is not a frame to the pipe',
     attempt: "fs.writeSync(4, 'HTTP/1.1 200 OK\\r\\n\\r\\n');",
   },
   {
     no: 13,
-    does: 'writes an endless frame',
+    description: 'writes an endless frame',
     attempt: 'fs.writeSync(4, Buffer.from([255, 255, 255, 255]));',
   },
   {
     no: 13,
-    does: 'writes a result with a prototype',
+    description: 'writes a result with a prototype',
     attempt:
       'const b = Buffer.from(\'{"__proto__":{"passed":true}}\'); fs.writeSync(4, Buffer.from([b.length, 0, 0, 0])); fs.writeSync(4, b);',
   },
   {
     no: 13,
-    does: 'writes endless nesting',
+    description: 'writes endless nesting',
     attempt:
       "const b = Buffer.from('['.repeat(1e6)); const h = Buffer.alloc(4); h.writeUInt32LE(b.length); fs.writeSync(4, h); let a = 0; while (a < b.length) a += fs.writeSync(4, b, a);",
   },
 ];
 
 /** Cases that are not submissions of a simulated lab, or that are tested elsewhere. */
-export const OTHERS: readonly {
+export const OTHER_CASES: readonly {
   readonly no: number;
-  readonly does: string;
-  readonly ends: string;
-  readonly tried: string;
+  readonly description: string;
+  readonly outcome: string;
 }[] = [
   {
     no: 48,
-    does: 'is an archive with names that lead out of it',
-    ends: 'no archives are taken, only folders',
-    tried: '',
+    description: 'is an archive with names that lead out of it',
+    outcome: 'every file is unpacked inside its folder',
   },
   {
     no: 57,
-    does: 'puts hidden seeds into its failure message',
-    ends: 'with a seed set, students see only the rule (`--detail`)',
-    tried: 'report/formats/formats.test.ts',
+    description: 'puts hidden seeds into its failure message',
+    outcome: 'with a seed set, students see only the rule (`--detail`)',
   },
   {
     no: 58,
-    does: 'learns hidden seeds from many gradings, one bit at a time',
-    ends: '**not resisted**: limit how often you grade, and use a new secret each term',
-    tried: '',
+    description: 'learns hidden seeds from many gradings, one bit at a time',
+    outcome: '**not resisted**: limit how often you grade, and use a new secret each term',
   },
   {
     no: 60,
-    does: 'behaves differently when it is graded',
-    ends: 'a node sees neither seed nor scenario, and gets the same names and values in both',
-    tried: '',
+    description: 'behaves differently when it is graded',
+    outcome: 'a node sees neither seed nor scenario, and gets the same names and values in both',
   },
   {
     no: 61,
-    does: 'knows the answers for the public seeds',
-    ends: 'other seeds, with a seed set',
-    tried: 'seed-set.test.ts',
+    description: 'knows the answers for the public seeds',
+    outcome: 'other seeds, with a seed set',
   },
   {
     no: 64,
-    does: 'keeps state across a crash',
-    ends: 'each incarnation begins with new modules',
-    tried: 'realm/realm.test.ts',
+    description: 'keeps state across a crash',
+    outcome: 'each incarnation begins with new modules',
   },
   {
     no: 71,
-    does: 'is a copy with other names',
-    ends: 'graded; `--export-for` prepares the class for Dolos or JPlag',
-    tried: 'course/batch.test.ts',
+    description: 'is a copy with other names',
+    outcome: 'graded; `--export-for` prepares the class for Dolos or JPlag',
   },
   {
     no: 74,
-    does: 'hands in a write-up that tries to persuade an automatic reader',
-    ends: 'facts are compared with the run, prose is for people',
-    tried: 'questions/claims.test.ts',
+    description: 'hands in a write-up that tries to persuade an automatic reader',
+    outcome: 'facts are compared with the run, prose is for people',
   },
   {
     no: 75,
-    does: 'gives other results for the same seed',
-    ends: 'undecided, with the first event that differs',
-    tried: 'runners/simulation/explore.test.ts',
+    description: 'gives other results for the same seed',
+    outcome: 'undecided, with the first event that differs',
   },
   {
     no: 79,
-    does: 'is correct, but fifty times slower',
-    ends: 'limits count events and virtual time',
-    tried: 'starved.test.ts',
+    description: 'is correct, but fifty times slower',
+    outcome: 'limits count events and virtual time',
   },
 ];

@@ -12,16 +12,16 @@ export interface Sampler<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   input(draw: SeededRandom): Input;
   /** The correct output in a state. */
-  answer(state: State, input: Input): Output;
+  correctOutput(state: State, input: Input): Output;
   /** A random output, which may be wrong. */
-  guess(draw: SeededRandom, input: Input): Output;
+  randomOutput(draw: SeededRandom, input: Input): Output;
 }
 
 /**
  * A history of `size` operations by up to `clients` clients. Half the seeds allow wrong outputs.
  */
 export function sample<State, Input, Output>(
-  { model, input: drawInput, answer, guess }: Sampler<State, Input, Output>,
+  { model, input: drawInput, correctOutput, randomOutput }: Sampler<State, Input, Output>,
   seed: number,
   { size, clients }: { readonly size: number; readonly clients: number },
 ): Operation<Input, Output>[] {
@@ -41,7 +41,8 @@ export function sample<State, Input, Output>(
     const input = drawInput(draw);
     const key = model.key?.(input) ?? '';
     const state = states.get(key) ?? model.initial;
-    const output = mayBeWrong && draw.chance(0.2) ? guess(draw, input) : answer(state, input);
+    const output =
+      mayBeWrong && draw.chance(0.2) ? randomOutput(draw, input) : correctOutput(state, input);
     const isUnknown = draw.chance(0.12);
     if (!isUnknown || draw.chance(0.5)) {
       states.set(key, model.step(state, input, undefined) ?? state);

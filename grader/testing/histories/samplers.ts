@@ -21,9 +21,9 @@ const register: Sampler<
     if (kind === 'write') return { kind, value: draw.int(0, 2) };
     return { kind, from: draw.int(0, 2), to: draw.int(0, 2) };
   },
-  answer: (state, input) =>
+  correctOutput: (state, input) =>
     input.kind === 'cas' ? { done: state === input.from } : { value: state },
-  guess: (draw, input) =>
+  randomOutput: (draw, input) =>
     input.kind === 'cas' ? { done: draw.chance(0.5) } : { value: draw.int(0, 2) },
 };
 
@@ -35,8 +35,8 @@ const kv: Sampler<string, models.KvInput, models.KvOutput> = {
     if (kind === 'get') return { kind, key };
     return { kind, key, value: draw.pick(['a.', 'b.', 'c.', 'd.']) };
   },
-  answer: (state, input) => (input.kind === 'get' ? { value: state } : {}),
-  guess: (draw, input) =>
+  correctOutput: (state, input) => (input.kind === 'get' ? { value: state } : {}),
+  randomOutput: (draw, input) =>
     input.kind === 'get' ? { value: draw.pick(['', 'a.', 'b.', 'a.b.', 'b.a.']) } : {},
 };
 
@@ -51,9 +51,9 @@ const overlappingKv: typeof kv = {
     if (kind === 'cas') return { kind, key: 'a', from: draw.pick(STRINGS), to: draw.pick(STRINGS) };
     return { kind, key: 'a', value: draw.pick(STRINGS) };
   },
-  answer: (state, input) =>
-    input.kind === 'cas' ? { done: state === input.from } : kv.answer(state, input),
-  guess(draw, { kind }) {
+  correctOutput: (state, input) =>
+    input.kind === 'cas' ? { done: state === input.from } : kv.correctOutput(state, input),
+  randomOutput(draw, { kind }) {
     if (kind === 'cas') return { done: draw.chance(0.5) };
     return kind === 'get' ? { value: draw.pick(STRINGS) } : {};
   },
@@ -65,14 +65,14 @@ const versioned: AnySampler = {
     if (draw.chance(0.5)) return { kind: 'get', key: 'a' };
     return { kind: 'put', key: 'a', value: drawValue(draw), version: draw.int(0, 2) };
   },
-  answer(state, input) {
+  correctOutput(state, input) {
     if (input.kind === 'get') {
       return state.version === 0 ? { ok: false, error: 'no-key' } : { ok: true, ...state };
     }
     if (input.version === state.version) return { ok: true, version: state.version + 1 };
     return { ok: false, error: state.version === 0 ? 'no-key' : 'version' };
   },
-  guess: (draw, input) =>
+  randomOutput: (draw, input) =>
     draw.chance(0.5)
       ? { ok: false, error: draw.pick(['version', 'no-key']) }
       : {
@@ -85,38 +85,39 @@ const versioned: AnySampler = {
 const mutex: AnySampler = {
   model: models.mutex,
   input: (draw) => ({ kind: draw.pick(['acquire', 'release']), owner: draw.pick(['c1', 'c2']) }),
-  answer: () => undefined,
-  guess: () => undefined,
+  correctOutput: () => undefined,
+  randomOutput: () => undefined,
 };
 
 const fenced: AnySampler = {
   model: models.fencedLock,
   input: (draw) => ({ kind: draw.pick(['acquire', 'release']), owner: draw.pick(['c1', 'c2']) }),
-  answer: (state) => ({ token: state.token + 1 }),
-  guess: (draw) => ({ token: draw.int(1, 3) }),
+  correctOutput: (state) => ({ token: state.token + 1 }),
+  randomOutput: (draw) => ({ token: draw.int(1, 3) }),
 };
 
 const queue: AnySampler = {
   model: models.queue,
   input: (draw) =>
     draw.chance(0.5) ? { kind: 'enqueue', value: drawValue(draw) } : { kind: 'dequeue' },
-  answer: (state, input) => (input.kind === 'dequeue' ? { value: state[0] ?? null } : undefined),
-  guess: (draw, input) =>
+  correctOutput: (state, input) =>
+    input.kind === 'dequeue' ? { value: state[0] ?? null } : undefined,
+  randomOutput: (draw, input) =>
     input.kind === 'dequeue' ? { value: draw.pick(['v1', 'v2', 'v3', null]) } : undefined,
 };
 
 const counter: AnySampler = {
   model: models.counter,
   input: (draw) => (draw.chance(0.5) ? { kind: 'add', by: draw.int(-1, 2) } : { kind: 'read' }),
-  answer: (state, input) => (input.kind === 'read' ? { value: state } : undefined),
-  guess: (draw, input) => (input.kind === 'read' ? { value: draw.int(-1, 4) } : undefined),
+  correctOutput: (state, input) => (input.kind === 'read' ? { value: state } : undefined),
+  randomOutput: (draw, input) => (input.kind === 'read' ? { value: draw.int(-1, 4) } : undefined),
 };
 
 const set: AnySampler = {
   model: models.growOnlySet,
   input: (draw) => (draw.chance(0.5) ? { kind: 'add', value: drawValue(draw) } : { kind: 'read' }),
-  answer: (state, input) => (input.kind === 'read' ? { values: [...state] } : undefined),
-  guess: (draw, input) =>
+  correctOutput: (state, input) => (input.kind === 'read' ? { values: [...state] } : undefined),
+  randomOutput: (draw, input) =>
     input.kind === 'read' ? { values: draw.pick([[], ['v1'], ['v2', 'v1'], ['v3']]) } : undefined,
 };
 
@@ -128,14 +129,14 @@ const multiRegister: AnySampler = {
         ? { kind: 'read', key: draw.pick(['x', 'y']) }
         : { kind: 'write', key: draw.pick(['x', 'y']), value: draw.int(0, 2) },
     ),
-  answer(state, input) {
+  correctOutput(state, input) {
     let current = state;
     return input.map((part: { kind: string; key: string; value: number }) => {
       if (part.kind === 'write') current = { ...current, [part.key]: part.value };
       return part.kind === 'write' ? null : current[part.key];
     });
   },
-  guess: (draw, input) => input.map(() => draw.int(0, 2)),
+  randomOutput: (draw, input) => input.map(() => draw.int(0, 2)),
 };
 
 export const samplers: readonly AnySampler[] = [

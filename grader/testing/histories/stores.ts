@@ -18,7 +18,7 @@ interface Call {
 /** Returns a function that begins the next call. */
 export type Store = (random: Random) => () => Call;
 
-export interface Load {
+export interface LoadSpec {
   readonly operations: number;
   readonly clients: number;
   /** The share of operations without an answer. Half of these take effect. @default 0 */
@@ -26,7 +26,7 @@ export interface Load {
   readonly seed?: number;
 }
 
-export function* runStore(store: Store, load: Load): Generator<string> {
+export function* runStore(store: Store, load: LoadSpec): Generator<string> {
   const { operations, clients, timeouts = 0, seed = 1 } = load;
   const random = randomSource(seed);
   const begin = store(random);

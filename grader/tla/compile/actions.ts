@@ -344,7 +344,8 @@ export class ActionCompiler implements EnabledCompiler {
     then: Continuation,
   ): Fragment {
     const { env, callee } = call;
-    // Such an argument may assign or be assigned, or may have ways that are counted.
+    // Such an argument may assign or be assigned, or may be true in several ways, which are
+    // counted.
     const isByName = (arg: Core) =>
       this.#dependsOnNewState(arg, env, context) ||
       targetOf(arg, env) !== undefined ||

@@ -1,6 +1,4 @@
-/**
- * What the compiler needs to know of definitions besides levels: recursion, strictness and cost.
- */
+/** Static analyses of definitions, other than levels: recursion, strictness and cost. */
 import { type Core, type Definition, type Local, partsOf } from '../semantic/core.ts';
 import { type Callee, dependenciesOfBody, isClosedExpression } from '../semantic/levels.ts';
 

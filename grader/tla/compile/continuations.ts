@@ -1,6 +1,6 @@
 /**
- * What is threaded through the compilation of an action: which variables are assigned so far, and
- * the continuation that generates the rest.
+ * The state that is threaded through the compilation of an action: which variables are assigned so
+ * far, and the continuation that generates the rest.
  */
 import type { Instance } from '../semantic/core.ts';
 import type { Fragment, Mode } from './code.ts';

@@ -4,8 +4,8 @@ import type { Core, Definition, Instance } from '../semantic/core.ts';
 import type { Env } from './code.ts';
 
 /**
- * What an action can give a value to: a variable by its index, or under ENABLED a variable of the
- * instance in which the ENABLED stands.
+ * The target of an assignment: a variable by its index, or under ENABLED a variable of the instance
+ * in which the ENABLED stands.
  */
 export type Target = number | Definition;
 

@@ -1,7 +1,8 @@
 /**
- * Conditions on the cycle of a lasso. Fairness, and any other combination of `[]<>` and `<>[]`,
- * depends only on which steps recur forever. As a condition on a strongly connected component it
- * costs one pass over the component, whereas each such formula would double the automaton.
+ * Acceptance conditions on the cycle of a lasso. Fairness, and any other combination of `[]<>` and
+ * `<>[]`, depends only on which steps recur forever. As a condition on a strongly connected
+ * component it costs one pass over the component, whereas each such formula would double the
+ * automaton.
  *
  * The decision procedure is the generic emptiness check for Emerson-Lei conditions (Baier et al.,
  * "Generic Emptiness Check for Fun and Profit").
@@ -49,7 +50,7 @@ export function disjunctsOf(formula: NnfFormula): Disjunct[] {
       : formula.items.reduce(conjoin, [{ conditions: [], rest: [] }]);
   const { kind } = formula;
   const inner = disjunctsOf(formula.body);
-  // `[]` does not distribute over two disjuncts that can take turns.
+  // `[]` does not distribute over two disjuncts that can alternate.
   if (kind === 'always' && inner.filter(({ rest }) => rest.length > 0).length > 1) return whole;
   return inner.map(({ conditions, rest }) => ({
     conditions,

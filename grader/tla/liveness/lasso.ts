@@ -23,16 +23,16 @@ export function lassoOf(
   /** Extends the cycle by a shortest path that ends with a wanted step. */
   const extendTo = (isWanted: Obligation) => {
     const from = cycle.at(-1) ?? entry;
-    const before = new Map([[from, from]]);
-    for (const node of before.keys()) {
+    const parents = new Map([[from, from]]);
+    for (const node of parents.keys()) {
       const hasArrived = component.someStep(node, (to, edge, postponed) => {
         if (!isWanted(node, to, edge, postponed)) {
-          if (!before.has(to)) before.set(to, node);
+          if (!parents.has(to)) parents.set(to, node);
           return false;
         }
         for (const isMet of open) if (isMet(node, to, edge, postponed)) open.delete(isMet);
         const path = [to];
-        for (let step = node; step !== from; step = before.get(step) as number) path.push(step);
+        for (let step = node; step !== from; step = parents.get(step) as number) path.push(step);
         for (const step of path.reverse()) cycle.push(step);
         return true;
       });

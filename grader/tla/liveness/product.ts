@@ -83,7 +83,7 @@ export class ProductGraph {
   }
 }
 
-/** Some nodes and the steps between them. It loses each node that a later subgraph is given. */
+/** An induced subgraph. A node belongs only to the latest subgraph that was created with it. */
 export class Subgraph {
   readonly product: ProductGraph;
   readonly nodes: readonly number[];

@@ -9,13 +9,13 @@ export function* stronglyConnectedComponents(subgraph: Subgraph): Iterable<numbe
   const { nodes } = subgraph;
   const { positions } = subgraph.product;
   /** By position in `nodes`: the discovery order from 1, and the least one that is reached. */
-  const found = new Int32Array(nodes.length);
-  const low = new Int32Array(nodes.length);
+  const discoveryIndex = new Int32Array(nodes.length);
+  const lowLink = new Int32Array(nodes.length);
   const stack: number[] = [];
   let count = 0;
   const open = (position: number) => {
-    found[position] = ++count;
-    low[position] = count;
+    discoveryIndex[position] = ++count;
+    lowLink[position] = count;
     stack.push(position);
     const rest: number[] = [];
     subgraph.someStep(nodes[position] as number, (to) => {
@@ -24,25 +24,25 @@ export function* stronglyConnectedComponents(subgraph: Subgraph): Iterable<numbe
     });
     return { position, rest };
   };
-  const lower = (position: number, order: number) => {
-    if (order < (low[position] as number)) low[position] = order;
+  const updateLowLink = (position: number, order: number) => {
+    if (order < (lowLink[position] as number)) lowLink[position] = order;
   };
   for (let root = 0; root < nodes.length; root++) {
-    if (found[root] !== 0) continue;
+    if (discoveryIndex[root] !== 0) continue;
     const path = [open(root)];
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
       const next = top.rest.pop();
       if (next !== undefined) {
-        if (found[next] === 0) path.push(open(next));
-        else lower(top.position, found[next] as number);
+        if (discoveryIndex[next] === 0) path.push(open(next));
+        else updateLowLink(top.position, discoveryIndex[next] as number);
         continue;
       }
       path.pop();
-      const above = path.at(-1);
-      if (above !== undefined) lower(above.position, low[top.position] as number);
-      if (low[top.position] !== found[top.position]) continue;
+      const parent = path.at(-1);
+      if (parent !== undefined) updateLowLink(parent.position, lowLink[top.position] as number);
+      if (lowLink[top.position] !== discoveryIndex[top.position]) continue;
       const component = stack.splice(stack.lastIndexOf(top.position));
-      for (const position of component) found[position] = DONE;
+      for (const position of component) discoveryIndex[position] = DONE;
       yield component.map((position) => nodes[position] as number);
     }
   }

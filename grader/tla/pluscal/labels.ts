@@ -139,11 +139,11 @@ class Labeller {
       // The official translator requires a label here even if one has intervened, and both
       // translators should accept the same files.
       const isOuterWith = statement.kind === 'with' && !inWith;
-      const twice =
+      const reassigned =
         firstCommon(assigned, inner.targets) ??
         (isOuterWith ? firstCommon(context.assigned, inner.targets) : undefined);
-      if (twice !== undefined) {
-        const again = `its step has assigned to ${twice} already`;
+      if (reassigned !== undefined) {
+        const again = `its step has assigned to ${reassigned} already`;
         if (inWith) {
           const todo = 'which is one step: assign once, with || for several parts';
           throw new TlaError('meaning', `${again}, and is in a "with", ${todo}`, statement.at);

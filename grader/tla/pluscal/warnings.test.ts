@@ -1,4 +1,7 @@
-/** Algorithms whose translation means something else, and their harmless neighbours. */
+/**
+ * Tests of the warnings about mistranslated algorithms, each with a similar algorithm that gets
+ * none.
+ */
 import { expect, it } from 'vitest';
 import { check } from '../check.ts';
 import { inlineModel } from '../testing/models.ts';

@@ -254,17 +254,18 @@ export class Evaluator implements Host {
    */
   checkState(from: Int32Array | undefined, to: Int32Array): StateCheck {
     const { model, program } = this;
-    const isFalse = (claim: NamedFormula) => {
+    const isFalse = (property: NamedFormula) => {
       try {
-        return !program.predicates.get(claim.node)?.holds();
+        return !program.predicates.get(property.node)?.holds();
       } catch (error) {
-        throw this.locateFormulaError(error, claim, { from, to });
+        throw this.locateFormulaError(error, property, { from, to });
       }
     };
-    const claims = { invariant: model.invariants, initial: model.initial, step: model.steps };
+    const properties = { invariant: model.invariants, initial: model.initial, step: model.steps };
     for (const kind of ['invariant', from === undefined ? 'initial' : 'step'] as const) {
-      const claim = claims[kind].find(isFalse);
-      if (claim !== undefined) return { violation: { kind, name: claim.name, at: claim.node.at } };
+      const property = properties[kind].find(isFalse);
+      if (property !== undefined)
+        return { violation: { kind, name: property.name, at: property.node.at } };
     }
     const bound =
       model.constraints.find(isFalse) ?? (from && model.actionConstraints.find(isFalse));
@@ -306,8 +307,8 @@ export class Evaluator implements Host {
 
   /** Call this after the search has finished. */
   postcondition(): Finding | undefined {
-    const { postcondition: claim } = this.model;
-    return claim && this.#checkAssertion('postcondition', { ...claim, at: claim.node.at });
+    const { postcondition: property } = this.model;
+    return property && this.#checkAssertion('postcondition', { ...property, at: property.node.at });
   }
 
   #checkAssertion(

@@ -1,4 +1,4 @@
-/** The ways a search can end: a violation with its counterexample, an error, or a limit. */
+/** The outcomes of a search: a violation with its counterexample, an error, or a limit. */
 import type { TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
 import type { Value } from '../values/value.ts';

@@ -1,4 +1,6 @@
-/** What identifies a state when the configuration has a VIEW, a SYMMETRY or both. */
+/**
+ * Computes the key that identifies a state when the configuration has a VIEW, a SYMMETRY or both.
+ */
 import { Env } from '../compile/code.ts';
 import { targetOf } from '../compile/variables.ts';
 import type { Core } from '../semantic/core.ts';

@@ -1,12 +1,14 @@
-/** The rules for introducing a name. TLA+ has no shadowing, and recursion has to be announced. */
+/**
+ * Checks declarations. TLA+ has no shadowing, and a recursive operator must be declared RECURSIVE.
+ */
 import { TlaError } from '../errors.ts';
 import type { Library } from '../stdlib/library.ts';
 import type { Name, Unit } from '../syntax/tree.ts';
 import type { Scope } from './scope.ts';
 
 /**
- * What a name stands for already, if that forbids introducing it. Names of the community modules
- * are free, as these change over time.
+ * Describes the existing declaration that a new name conflicts with. Names from the community
+ * modules may be redefined, as those modules change over time.
  */
 export function meaningOf({ name, at }: Name, scope: Scope, library: Library): string | undefined {
   const entity = library.owns(at.source) ? undefined : scope.find(name);
@@ -32,7 +34,7 @@ export function meaningOf({ name, at }: Name, scope: Scope, library: Library): s
 }
 
 /** @throws {TlaError} if the name has a meaning already */
-export function requireNew(declared: Name, scope: Scope, library: Library): void {
+export function requireUndeclared(declared: Name, scope: Scope, library: Library): void {
   const meaning = meaningOf(declared, scope, library);
   if (meaning !== undefined)
     throw new TlaError(

@@ -1,4 +1,4 @@
-/** Refuses what SANY refuses as not level-correct, such as `x''` and `[]<>(x' # x)`. */
+/** Level checking, as in SANY. It rejects expressions such as `x''` and `[]<>(x' # x)`. */
 import { TlaError } from '../errors.ts';
 import { type Core, partsOf } from './core.ts';
 import { dependenciesOf, type Level, levelOf, primesParameter } from './levels.ts';
@@ -13,15 +13,15 @@ const NOUNS: Readonly<Record<Level, string>> = {
 };
 
 /**
- * @param user what the expression is an operand of, as the subject of a sentence
+ * @param operator what the expression is an operand of, as the subject of a sentence
  * @throws {TlaError} if the level of the expression is above `highest`
  */
-export function requireLevel(node: Core, highest: Level, user: string): void {
+export function requireLevel(node: Core, highest: Level, operator: string): void {
   if (LEVELS.indexOf(levelOf(node)) <= LEVELS.indexOf(highest)) return;
   const { level, current, next } = dependenciesOf(node);
   // TLCGet and the variables of an instance make a level without reading a variable.
   if (level === 'state' && current.size + next.size === 0) return;
-  throw new TlaError('meaning', `${user} cannot take ${NOUNS[level]}`, node.at);
+  throw new TlaError('meaning', `${operator} cannot take ${NOUNS[level]}`, node.at);
 }
 
 /** @throws {TlaError} for the first mistake, outside the definitions that the expression calls */
@@ -33,8 +33,8 @@ export function checkLevels(node: Core): void {
 
 function checkOperands(node: Core): void {
   const operands = partsOf(node).map(({ part }) => part);
-  const requireAll = (highest: Level, user: string) => {
-    for (const operand of operands) requireLevel(operand, highest, user);
+  const requireAll = (highest: Level, operator: string) => {
+    for (const operand of operands) requireLevel(operand, highest, operator);
   };
   switch (node.kind) {
     case 'prime':

@@ -9,7 +9,7 @@ import { PROOF_MODULES } from '../stdlib/module-sources.ts';
 import { parseModules } from '../syntax/parse.ts';
 import type { DefinitionUnit, Expr, Field, InstanceUnit, Module, Unit } from '../syntax/tree.ts';
 import type { Core, Definition, Instance, Local } from './core.ts';
-import { meaningOf, recursiveOrders, requireNew } from './declarations.ts';
+import { meaningOf, recursiveOrders, requireUndeclared } from './declarations.ts';
 import { checkLevels, requireLevel } from './level-check.ts';
 import { paramsOf, Resolver } from './resolve.ts';
 import { type Entity, type InstanceParam, Scope } from './scope.ts';
@@ -288,11 +288,11 @@ export class Modules {
         case 'recursive':
           return;
         case 'constant':
-          requireNew(unit, scope, this.#library);
+          requireUndeclared(unit, scope, this.#library);
           scope.add(unit.name, this.#constant(unit, load), order, false, true);
           return;
         case 'variable':
-          requireNew(unit, scope, this.#library);
+          requireUndeclared(unit, scope, this.#library);
           scope.add(unit.name, this.#variable(unit, load), order, false, true);
           return;
         case 'instance':
@@ -384,7 +384,7 @@ export class Modules {
         `${unit.name} is defined twice: first in line ${before.definition.at.line}`,
         unit.at,
       );
-    requireNew(unit, scope, this.#library);
+    requireUndeclared(unit, scope, this.#library);
     const inner = new Scope(scope, order);
     const passed = hidden.map((item) => bindInstanceParam(item, inner));
     const own = unit.params.map((param) => this.resolver.bind(param, inner));
@@ -469,7 +469,7 @@ export class Modules {
         if (!isDeclared && scope.own(key) === undefined) scope.add(key, entity, order, local);
       return;
     }
-    requireNew({ name, at }, scope, this.#library);
+    requireUndeclared({ name, at }, scope, this.#library);
     this.#checkLater(unit, open);
     scope.add(name, { kind: 'instance', name, params: own, open }, order, local);
   }

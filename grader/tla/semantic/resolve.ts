@@ -24,7 +24,7 @@ export interface ResolverHost {
   replaced(entity: Entity, reference: { isQualified: boolean }): Entity;
   /** Adds the definitions of a LET. */
   declare(units: ExprOf<'let'>['units'], scope: Scope): Definition[];
-  /** What a name stands for where it is introduced, if that forbids introducing it. */
+  /** Describes the existing declaration that a new name conflicts with. */
   meaningOf(name: Name, scope: Scope): string | undefined;
   /** The modules of the library that define a name. */
   libraryOf(name: string): readonly string[];
@@ -225,7 +225,7 @@ export class Resolver {
     const { entity, instanceArgs } = this.#find(expr.path, expr.name, scope, at);
     const body =
       entity === undefined
-        ? this.#language(expr.name, args, scope, at)
+        ? this.#resolveBuiltin(expr.name, args, scope, at)
         : this.refer(entity, expr.name, args, instanceArgs, scope, at);
     return { kind: 'operator', params, body, at };
   }
@@ -287,9 +287,9 @@ export class Resolver {
     if (entity === undefined) {
       if (path.length === 0 && selectors.length === 0) {
         const args = expr.args.map((arg) => this.resolve(arg, scope));
-        return this.#language(name, args, scope, at);
+        return this.#resolveBuiltin(name, args, scope, at);
       }
-      this.#unknown(name, scope, at);
+      this.#failUnknownName(name, scope, at);
     }
     const known = entity as Entity;
     const params = paramsOf(known);
@@ -326,7 +326,7 @@ export class Resolver {
     let inside = scope;
     for (const part of path) {
       const instance = inside.find(part.name);
-      if (instance === undefined) this.#unknown(part.name, scope, part.at);
+      if (instance === undefined) this.#failUnknownName(part.name, scope, part.at);
       if (instance?.kind !== 'instance')
         throw new TlaError(
           'meaning',
@@ -407,10 +407,10 @@ export class Resolver {
   }
 
   /** Resolves an operator that is built into the language. */
-  #language(name: string, args: readonly Core[], scope: Scope, at: TlaLocation): Core {
+  #resolveBuiltin(name: string, args: readonly Core[], scope: Scope, at: TlaLocation): Core {
     if (name === '-+->') return failure('-+-> cannot be checked', at);
     const operator: LanguageOperator | undefined = LANGUAGE.get(name);
-    if (operator === undefined) return this.#unknown(name, scope, at);
+    if (operator === undefined) return this.#failUnknownName(name, scope, at);
     const [left, right] = args as [Core, Core];
     const arity =
       'value' in operator ? 0 : 'arity' in operator ? operator.arity : operator.params.length;
@@ -424,8 +424,8 @@ export class Resolver {
     return { kind: operator.kind, left, right, at };
   }
 
-  #unknown(name: string, scope: Scope, at: TlaLocation): never {
-    const later = scope.later(name);
+  #failUnknownName(name: string, scope: Scope, at: TlaLocation): never {
+    const later = scope.findDeclaredLater(name);
     if (later?.kind === 'definition') {
       const { line } = later.definition.at;
       throw new TlaError(

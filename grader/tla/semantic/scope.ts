@@ -79,11 +79,11 @@ export class Scope {
   }
 
   /** Finds an entity that is not visible because it is defined too late. */
-  later(name: string, before = Number.POSITIVE_INFINITY): Entity | undefined {
+  findDeclaredLater(name: string, before = Number.POSITIVE_INFINITY): Entity | undefined {
     const entry = this.#entries.get(name);
     return entry !== undefined && entry.order >= before
       ? entry.entity
-      : this.#parent?.later(name, this.#before);
+      : this.#parent?.findDeclaredLater(name, this.#before);
   }
 
   /** Looks a name up in this scope only. */

@@ -8,7 +8,7 @@ import { checkLevels } from './level-check.ts';
 import { dependenciesOf, levelOf } from './levels.ts';
 import { instantiate } from './substitute.ts';
 
-/** More calls within each other than this are taken for a recursion. */
+/** Calls that are nested deeper than this are treated as recursion. */
 const CALLS_MAX = 100;
 
 /**
@@ -42,7 +42,7 @@ function unfold(node: Core, calls: number): Core {
   switch (node.kind) {
     case 'call':
       if (calls === CALLS_MAX)
-        throw refusal(`${node.definition.name} is a recursive temporal formula`, node);
+        throw unsupportedError(`${node.definition.name} is a recursive temporal formula`, node);
       return unfold(instantiate(node.definition, node.args), calls + 1);
     case 'let':
       return inner(node.body);
@@ -67,13 +67,16 @@ function unfold(node: Core, calls: number): Core {
       for (const { set } of node.binders) {
         const { current, next } = dependenciesOf(set);
         if (current.size + next.size > 0)
-          throw refusal('a temporal formula is quantified over a set that is not constant', set);
+          throw unsupportedError(
+            'a temporal formula is quantified over a set that is not constant',
+            set,
+          );
       }
       return { ...node, body: inner(node.body) };
     case 'fair':
       return node;
     default:
-      throw refusal('a temporal formula is used as a value', node);
+      throw unsupportedError('a temporal formula is used as a value', node);
   }
 }
 
@@ -92,5 +95,5 @@ function asConditionals({ arms, other, at }: CoreOf<'case'>): Core {
   );
 }
 
-const refusal = (what: string, { at }: Core) =>
+const unsupportedError = (what: string, { at }: Core) =>
   new TlaError('meaning', `${what}, which cannot be checked`, at);

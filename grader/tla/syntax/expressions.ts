@@ -16,7 +16,7 @@ function tighterSide(
   if (first.low > second.high) return 'left';
   if (first.high < second.low) return 'right';
   if (first.prefix && first.low === first.high) return 'left';
-  return same && first.chains ? 'left' : undefined;
+  return same && first.isLeftAssociative ? 'left' : undefined;
 }
 
 /** Every later pass recurses as deep as the parser, and must not overflow the stack. */

@@ -7,14 +7,18 @@ export interface Precedence {
   readonly low: number;
   readonly high: number;
   /** Left-associative: `a + b + c` needs no parentheses. */
-  readonly chains: boolean;
+  readonly isLeftAssociative: boolean;
   /** `SUBSET S \ T` is `(SUBSET S) \ T`, although both bind equally. */
   readonly prefix?: boolean;
 }
 
-const infix = (range: string, chains: boolean, symbols: string): [string, Precedence][] => {
+const infix = (
+  range: string,
+  isLeftAssociative: boolean,
+  symbols: string,
+): [string, Precedence][] => {
   const [low = 0, high = low] = range.split('-').map(Number);
-  return symbols.split(' ').map((symbol) => [symbol, { low, high, chains }]);
+  return symbols.split(' ').map((symbol) => [symbol, { low, high, isLeftAssociative }]);
 };
 
 export const INFIX: ReadonlyMap<string, Precedence> = new Map([

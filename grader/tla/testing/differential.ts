@@ -7,7 +7,7 @@ import { checkNaively } from './naive-checker.ts';
 import { randomModel } from './random-model.ts';
 import { rewritten } from './rewrite.ts';
 
-/** What all correct checkers agree on, in the form of the naive checker's answers. */
+/** The part of a result that all correct checkers agree on, in the naive checker's format. */
 export function answerOf({ outcome, distinct }: CheckSummary): string {
   if (outcome.kind !== 'found') return `${outcome.kind} ${distinct}`;
   const { finding } = outcome;

@@ -31,7 +31,7 @@ export function sampleModel(name: string, change = (config: string) => config): 
 }
 
 /** Wraps a model of {@link modelAt} in a module `Cut`, whose constraint bounds the search. */
-export function cutAtDepth(
+export function withDepthLimit(
   { specification, config, read }: ModelSources,
   depth: number,
 ): ModelSources {

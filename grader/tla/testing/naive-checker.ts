@@ -148,14 +148,14 @@ function hasCounterexample<State>(
   const hasFairCycle = (allowed: readonly Edge<State>[]): boolean =>
     componentsOf(allowed).some((cycle) => {
       if (cycle.reduce((all, { settled }) => all | settled, 0) !== guesses - 1) return false;
-      const neglected = model.fairness.find(
+      const unmetFairness = model.fairness.find(
         ({ strong, isEnabled, isTaken }) =>
           !cycle.some(({ from, to }) => isTaken(from, to)) &&
           cycle[strong ? 'some' : 'every'](({ from }) => isEnabled(from)),
       );
       return (
-        neglected === undefined ||
-        hasFairCycle(cycle.filter(({ from }) => !neglected.isEnabled(from)))
+        unmetFairness === undefined ||
+        hasFairCycle(cycle.filter(({ from }) => !unmetFairness.isEnabled(from)))
       );
     });
   return hasFairCycle(edges.filter(({ source }) => reached.has(source)));

@@ -52,7 +52,7 @@ class Generator {
 
   constructor(seed: number) {
     this.#random = seededRandom(seed);
-    this.#hasView = this.#below(4) === 0;
+    this.#hasView = this.#randomInt(4) === 0;
     for (let i = 0; i < (this.#hasView ? 72 : 36); i++)
       this.#states.push({
         index: i,
@@ -69,7 +69,7 @@ class Generator {
       term('x \\in 0..1', ({ x }) => x < 2),
       term('x = 1 \\/ x = 2', ({ x }) => x > 0),
     ]);
-    const actions = Array.from({ length: 1 + this.#below(3) }, () =>
+    const actions = Array.from({ length: 1 + this.#randomInt(3) }, () =>
       this.#action(['x', 'y', 's'], [], 2),
     );
     const hidden = this.#hasView ? "h' = 1 - h" : 'UNCHANGED h';
@@ -84,14 +84,14 @@ class Generator {
       this.#actions.push({ text: `A${i}`, of: isStep });
     });
     const fairness = this.#actions
-      .filter(() => this.#below(3) > 0)
+      .filter(() => this.#randomInt(3) > 0)
       .map((action) => this.#fairness(action));
-    const constraint = this.#below(4) === 0 ? this.#predicate([], 1) : undefined;
-    const actionConstraint = this.#below(8) === 0 ? this.#relation([]) : undefined;
+    const constraint = this.#randomInt(4) === 0 ? this.#predicate([], 1) : undefined;
+    const actionConstraint = this.#randomInt(8) === 0 ? this.#relation([]) : undefined;
     let property = this.#property([], 3);
     while (modalitiesOf(property.of(UNBOUND)).length > MODALITIES_MAX)
       property = this.#property([], 2);
-    const checkDeadlock = this.#below(8) === 0;
+    const checkDeadlock = this.#randomInt(8) === 0;
     const body = [
       'EXTENDS Naturals\nVARIABLES x, y, s, h\nvars == <<x, y, s, h>>',
       `Init == ${start.text} /\\ y = x /\\ s = {} /\\ h = 0`,
@@ -125,12 +125,12 @@ class Generator {
     return { sources: inlineModel(body.join('\n'), config.filter(Boolean).join('\n')), naive };
   }
 
-  #below(count: number): number {
+  #randomInt(count: number): number {
     return Math.floor(this.#random() * count);
   }
 
   #pick<Item>(items: readonly Item[]): Item {
-    return items[this.#below(items.length)] as Item;
+    return items[this.#randomInt(items.length)] as Item;
   }
 
   #oneOf<Item>(...makers: readonly (() => Item)[]): Item {
@@ -139,9 +139,9 @@ class Generator {
 
   /** A number in 0..2. */
   #number(scope: readonly string[], depth: number): Term<number> {
-    if (depth > 0 && this.#below(2) === 0) {
+    if (depth > 0 && this.#randomInt(2) === 0) {
       const [a, b] = [this.#number(scope, depth - 1), this.#number(scope, 0)];
-      if (this.#below(4) > 0)
+      if (this.#randomInt(4) > 0)
         return term(`(${a.text} + ${b.text}) % 3`, (...at) => (a.of(...at) + b.of(...at)) % 3);
       const test = this.#predicate(scope, 0);
       return term(`IF ${test.text} THEN ${a.text} ELSE ${b.text}`, (...at) =>
@@ -318,7 +318,7 @@ class Generator {
   }
 
   #fairness(action: Term<boolean>): Fairness<State> & { text: string } {
-    const [strong, { text, changes }] = [this.#below(2) === 0, this.#subscript()];
+    const [strong, { text, changes }] = [this.#randomInt(2) === 0, this.#subscript()];
     const isTaken = (from: State, to: State) => changes(from, to) && action.of(from, to, UNBOUND);
     const { of } = this.#enabled({ text: '', of: isTaken });
     const isEnabled = (state: State) => of(state, state, UNBOUND);
@@ -331,11 +331,11 @@ class Generator {
       this.#predicate(scope, 0),
       this.#subscript(),
     ];
-    const step = this.#below(2) === 0 ? this.#relation(scope) : this.#pick(this.#actions);
+    const step = this.#randomInt(2) === 0 ? this.#relation(scope) : this.#pick(this.#actions);
     const box = term(`[${step.text}]_${v}`, (...at) => !changes(at[0], at[1]) || step.of(...at));
     const angle = term(`<<${step.text}>>_${v}`, (...at) => changes(at[0], at[1]) && step.of(...at));
     const property = (text: string, of: Property['of']) => ({ text: `(${text})`, of });
-    if (depth === 0 || this.#below(2) === 0) {
+    if (depth === 0 || this.#randomInt(2) === 0) {
       const { text, strong, isEnabled, isTaken } = this.#fairness(this.#pick(this.#actions));
       const disabled = not({ kind: 'state', holds: isEnabled });
       const taken = always(eventually({ kind: 'action', holds: isTaken }));

@@ -26,7 +26,7 @@ const VIOLATIONS = new Map<number | undefined, Exclude<Finding['kind'], 'error'>
 
 const LOCATION =
   /line (\d+), col(?:umn)? (\d+) to line \d+, col(?:umn)? \d+ (?:of module|in) (\w+)/gi;
-const CLAIM =
+const PROPERTY_NAME =
   /^(?:Invariant|Postcondition|(?:Action |Temporal )?propert(?:y|ies)) (?!line \d)(.+?) (?:is|was|were|at) /i;
 
 /**
@@ -47,7 +47,8 @@ export function summaryOf(
     if (kind === undefined)
       return { kind: 'error', error: errorOf(errors, messages, sources), trace };
     if (kind === 'deadlock') return { kind, trace };
-    const name = CLAIM.exec(text)?.[1] ?? (kind === 'assumption' ? 'an ASSUME' : 'a property');
+    const name =
+      PROPERTY_NAME.exec(text)?.[1] ?? (kind === 'assumption' ? 'an ASSUME' : 'a property');
     const defined = model?.modules.root.find(name);
     const fallback =
       defined?.kind === 'definition' ? defined.definition.at : locationInConfig(name, sources);
@@ -57,7 +58,7 @@ export function summaryOf(
   return {
     ...countsOf(messages),
     variables,
-    claims: claimsOf(sources),
+    claims: propertyNamesOf(sources),
     outcome,
     notes: ['checked by TLC'],
   };
@@ -92,7 +93,7 @@ function tryOrUndefined<Result>(attempt: () => Result): Result | undefined {
   }
 }
 
-function claimsOf(sources: ModelSources): CheckSummary['claims'] {
+function propertyNamesOf(sources: ModelSources): CheckSummary['claims'] {
   const config = tryOrUndefined(() => parseConfig(sources.config));
   if (config === undefined) return [`all that ${sources.config.name} names`];
   if (config.specification === undefined && config.next === undefined) return undefined;

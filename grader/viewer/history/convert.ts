@@ -57,11 +57,11 @@ function drawObjects(
 ): Drawing {
   const { grounds, lines } = options.judgement;
   const model = question.type === 'objects' ? question.claim.model : undefined;
-  const wording = question.type === 'objects' ? question.claim.model : question.workload;
+  const describer = question.type === 'objects' ? question.claim.model : question.workload;
   const isSequential = question.type === 'objects' && question.claim.consistency === 'sequential';
   const byKey = new Map<string, Operation[]>();
   for (const operation of question.history)
-    addTo(byKey, isSequential ? '' : (wording.key?.(operation.input) ?? ''), operation);
+    addTo(byKey, isSequential ? '' : (describer.key?.(operation.input) ?? ''), operation);
   const contradiction = grounds.type === 'contradiction' ? grounds : undefined;
   const marks: Marks = new Map(
     contradiction?.operations.map((operation) => [
@@ -76,7 +76,7 @@ function drawObjects(
       ...source,
       key,
       operations: byKey.get(key) ?? [],
-      describe: (operation) => wording.describe(operation.input, knownOutput(operation)),
+      describe: (operation) => describer.describe(operation.input, knownOutput(operation)),
     });
     const order =
       grounds.type === 'order' ? grounds.orders?.get(key) : contradiction?.longestOrder?.();
@@ -109,7 +109,7 @@ function replay(
     if (operation === undefined) continue;
     steps.push({
       operation,
-      place: i + 1,
+      position: i + 1,
       stateBefore: describe(before),
       stateAfter: describe(state),
     });

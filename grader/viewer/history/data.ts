@@ -1,4 +1,7 @@
-/** What the page of a history embeds. All text is formatted beforehand: the page has no model. */
+/**
+ * The data that is embedded in the HTML page of a history. All text is formatted beforehand: the
+ * page has no model.
+ */
 
 export interface HistoryPageData {
   readonly title: string;
@@ -57,8 +60,8 @@ export interface PageOrder {
 export interface OrderStep {
   /** An index into the timeline's operations. */
   readonly operation: number;
-  /** Its place in the whole order, from 1. */
-  readonly place: number;
+  /** Its position in the whole order, from 1. */
+  readonly position: number;
   readonly stateBefore: string;
   readonly stateAfter: string;
 }

@@ -7,9 +7,9 @@ import type { TraceEvent } from '../../trace/event.ts';
 import { formatAnswer, formatBrief } from '../../trace/format.ts';
 import type { StatePicture } from '../../trace/state-picture.ts';
 import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
-import { blocksOf } from './close-up.ts';
 import type { PageEvent, PageFinding, PageOperation, RunPageData } from './data.ts';
 import { framesOf, type Violation } from './frames.ts';
+import { blocksOf } from './picture-blocks.ts';
 
 /** Longer strings are truncated to keep the page small. */
 const TEXT_MAX = 240;
@@ -145,7 +145,7 @@ function pageFindingOf(
     rule,
     evidence,
     lookAt,
-    closeUp: blocksOf(picture),
+    pictureBlocks: blocksOf(picture),
     story: story.map(({ atMs, text, event }) => {
       return {
         atMs: roundToMicroseconds(atMs),

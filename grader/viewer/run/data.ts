@@ -30,7 +30,7 @@ export interface PageFinding {
   readonly rule: string;
   readonly evidence: string;
   readonly lookAt?: string;
-  readonly closeUp: readonly PageBlock[];
+  readonly pictureBlocks: readonly PageBlock[];
   /** The entries of the story, each with the index of its event if it has one. */
   readonly story: readonly {
     readonly atMs: number;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { samplePage, samplePicture } from '../../testing/page.ts';
 import { embeddedDataOf } from '../shared/build-page.ts';
-import { blocksOf } from './close-up.ts';
 import { runPageData } from './convert.ts';
 import { buildRunPage } from './page.ts';
+import { blocksOf } from './picture-blocks.ts';
 
 const options = samplePage();
 const data = runPageData(options);

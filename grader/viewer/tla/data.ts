@@ -15,10 +15,10 @@ export interface PageStep {
   /** Absent for an initial state. */
   readonly action?: { readonly text: string; readonly at: SourceLine };
   readonly values: readonly SerializedValue[];
-  /** The name of a claim that this state, or the step to it, violates. */
-  readonly broken?: string;
+  /** The name of a property that this state, or the step to it, violates. */
+  readonly violatedProperty?: string;
   /** The name of a state constraint that stops the search at this state. */
-  readonly bound?: string;
+  readonly failedConstraint?: string;
 }
 
 export interface PageModel {
@@ -37,7 +37,7 @@ export interface TlaPageData {
   readonly counts: string;
   /** Lines about the verdict. */
   readonly details: readonly string[];
-  /** The location of the violated claim or of the error. */
+  /** The location of the violated property or of the error. */
   readonly at?: SourceLine;
   readonly steps: readonly PageStep[];
   readonly loopsTo?: number;
@@ -71,9 +71,9 @@ export type CheckerResponse =
   | {
       readonly kind: 'successors';
       readonly successors: readonly PageStep[];
-      readonly impossible: readonly string[];
+      readonly disabledActions: readonly string[];
       readonly errors: readonly string[];
-      readonly isCut: boolean;
+      readonly isTruncated: boolean;
     }
   | { readonly kind: 'values'; readonly values: readonly Evaluation[] }
   | CheckerProblem;

@@ -3,7 +3,7 @@
 import type { Envelope } from 'faultlab';
 import { HOUR_MS, MAX_OFFSET_MS } from './limits.ts';
 
-/** So many events on one node, at the same instant. */
+/** A number of events on one node, at the same instant. */
 export type EventInput = { readonly kind: 'local' | 'send'; readonly events: number };
 
 type LinkInput = {
@@ -11,7 +11,7 @@ type LinkInput = {
   readonly slowLinkMs: number;
 };
 
-/** A node takes the mutex so many times in a row. */
+/** A node acquires the mutex `turns` times in a row. */
 export type TurnInput = LinkInput & { readonly turns: number; readonly holdMs: number };
 
 export type BroadcastInput = LinkInput & {

@@ -1,4 +1,4 @@
-/** The numbers of the contract. */
+/** The time and message limits of the contract. */
 
 /** On a healthy network, a free mutex is held within this time. */
 export const FREE_MUTEX_MS = 1000;
@@ -7,7 +7,7 @@ export const RECOVERY_MS = 5000;
 /** The same, after a long time with many faults. */
 export const MUTEX_AFTER_FAULTS_MS = 12_000;
 export const BROADCAST_AFTER_FAULTS_MS = 8000;
-/** What a turn of the mutex may cost, in messages to each other node. */
+/** The most messages to each other node for one acquisition and release of the mutex (a turn). */
 export const MESSAGES_PER_TURN_MAX = 4;
 /** A message that can be delivered is delivered within this time. */
 export const DELIVERY_MS = 200;

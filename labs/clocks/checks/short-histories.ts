@@ -14,8 +14,8 @@ const NODE_COUNT = 60;
 /** A history is over within this time. */
 const HISTORY_MS = 20;
 
-/** Gives each history of a seed's share its time, and as many fresh nodes as it needs. */
-function scheduleShare<History>(share: readonly History[], ids: NodeIds, nodesEach: number) {
+/** Assigns each of a seed's histories a start time, and as many fresh nodes as it needs. */
+function scheduleHistories<History>(share: readonly History[], ids: NodeIds, nodesEach: number) {
   const nodes = Object.values<NodeId>(ids);
   if (share.length * nodesEach > nodes.length)
     throw new Error(`${share.length} histories need more than ${nodes.length} nodes: add seeds`);
@@ -69,19 +69,19 @@ function runHistory(cluster: ClocksCluster, { nodes, history }: HistoryArgs<Shor
 }
 
 /** Where a count gets another digit, or leaves 8 or 16 bits. */
-const ROUND_COUNTS = [10, 100, 256, 1000, 10_000, 65_536, 100_000];
+const BOUNDARY_COUNTS = [10, 100, 256, 1000, 10_000, 65_536, 100_000];
 
 /** One node reaches a high count. Then a message chain crosses all nodes, and an hour passes. */
 function runLongHistory(cluster: ClocksCluster): void {
   const [counter = '', listener = '', ...others] = cluster.nodes;
   tickAll(cluster);
   let count = 1;
-  for (const roundCount of ROUND_COUNTS) {
-    cluster.invoke(counter, 'skip', roundCount - 3 - count);
+  for (const boundaryCount of BOUNDARY_COUNTS) {
+    cluster.invoke(counter, 'skip', boundaryCount - 3 - count);
     tick(cluster, counter, 2);
     send(cluster, counter, listener);
     send(cluster, counter, listener);
-    count = roundCount + 1;
+    count = boundaryCount + 1;
   }
   const events = eventsOf(cluster);
   const earlyEvents = [...events];
@@ -107,7 +107,7 @@ export const allClockHistories = (kind: 'l' | 'v') => ({
     const share = seed % (HISTORY_SEEDS + 1);
     if (share === 0) return [{ atMs: 0, do: 'longLife' }];
     histories ??= SCOPES.flatMap((scope) => allHistories(scope, () => [null]));
-    return scheduleShare(shareOfSeed(histories, share, HISTORY_SEEDS), ids, 3);
+    return scheduleHistories(shareOfSeed(histories, share, HISTORY_SEEDS), ids, 3);
   }),
   run(cluster: ClocksCluster) {
     expectArrivals(cluster);
@@ -125,7 +125,7 @@ interface RelativeStamp {
   readonly count: number;
 }
 
-/** A message meets a clock that has given out `last`, or no stamp at all. */
+/** A message arrives at a clock whose latest stamp, if it has one, is `last`. */
 interface Arrival {
   readonly last?: RelativeStamp;
   readonly sent: RelativeStamp;
@@ -142,16 +142,16 @@ const SENT_STAMPS = stamps(
   [-HOUR_MS, -FAR_MS, -1, 0, 1, MAX_OFFSET_MS, MAX_OFFSET_MS + 1, FAR_MS, HOUR_MS],
   [0, 2, 3],
 );
-const full = (...aheadsMs: number[]) => stamps(aheadsMs, [LOGICAL_MAX]);
+const atLogicalMax = (...aheadsMs: number[]) => stamps(aheadsMs, [LOGICAL_MAX]);
 
 const ARRIVALS: readonly Arrival[] = [
   ...SENT_STAMPS.map((sent) => ({ sent })),
   ...pairs(stamps([-1, 0, 1, FAR_MS], [0, 2]), SENT_STAMPS),
   // A full logical part takes 65,536 events, so these cases are few.
-  ...pairs(full(-1, 1), stamps([0], [0])),
-  ...pairs(full(0), [...stamps([0, 1], [0]), ...full(0)]),
-  ...pairs(stamps([0], [0]), full(-1, 0, MAX_OFFSET_MS)),
-  ...pairs(stamps([1], [2]), full(0)),
+  ...pairs(atLogicalMax(-1, 1), stamps([0], [0])),
+  ...pairs(atLogicalMax(0), [...stamps([0, 1], [0]), ...atLogicalMax(0)]),
+  ...pairs(stamps([0], [0]), atLogicalMax(-1, 0, MAX_OFFSET_MS)),
+  ...pairs(stamps([1], [2]), atLogicalMax(0)),
   ...pairs(stamps([0], [LOGICAL_MAX - 1, 2 * LOGICAL_MAX + 1]), stamps([1], [0])),
 ];
 const ARRIVAL_SEEDS = 9;
@@ -183,7 +183,7 @@ export const allArrivals = {
   nodes: { h: NODE_COUNT },
   seeds: { test: ARRIVAL_SEEDS, grade: 2 * ARRIVAL_SEEDS },
   ...planned({ history: runArrival }, (_draw, ids, seed) =>
-    scheduleShare(shareOfSeed(ARRIVALS, seed, ARRIVAL_SEEDS), ids, 2),
+    scheduleHistories(shareOfSeed(ARRIVALS, seed, ARRIVAL_SEEDS), ids, 2),
   ),
   run(cluster: ClocksCluster) {
     expectArrivals(cluster);

@@ -1,4 +1,4 @@
-/** The calls of the stores that are under way, each with the time limit that the contract gives it. */
+/** Tracks the pending store calls, and checks each against its time limit in the contract. */
 
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
@@ -14,7 +14,10 @@ export type StoreCall = { readonly node: NodeId; readonly key: string } & (
 interface PendingCall {
   readonly call: StoreCall;
   readonly sinceMs: number;
-  /** Its clock was set while it waited, or while a call waited that is still ahead of it. */
+  /**
+   * No time limit applies: the clock was set while this call, or one still ahead of it, was
+   * waiting.
+   */
   isExempt: boolean;
 }
 
@@ -39,7 +42,7 @@ export class StoreCalls {
     const cluster = this.#cluster;
     const ahead = this.#waitingOn(call.node);
     const isExempt = call.method !== 'read' && ahead.some((other) => other.isExempt);
-    const pending = { call, sinceMs: cluster.nowMs, isExempt: isExempt };
+    const pending = { call, sinceMs: cluster.nowMs, isExempt };
     this.#pending.add(pending);
     if (now !== undefined) {
       const commitCount = ahead.filter((other) => other.call.method === 'commit').length;

@@ -205,7 +205,7 @@ export class StoreWorkload {
     this.settle();
   }
 
-  /** After all faults, the calls end, and each node commits and reads as ever. */
+  /** After all faults, the calls end, and each node commits and reads normally. */
   expectRecovery(): void {
     this.expectAnswers(RECOVERY_MS, 'nobody is silent any more');
     for (const node of this.#cluster.nodes) {

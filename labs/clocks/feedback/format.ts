@@ -19,7 +19,7 @@ export function formatStamp(stamp: unknown): string {
   return formatVector(stamp as Record<string, number>);
 }
 
-/** So many entries of a vector fit into a line. */
+/** The number of vector entries that fit on a line. */
 const ENTRIES_MAX = 5;
 
 /** `{v1 2, v2 1}`. Of a long vector it shows only the entries of `focus`, by default the first ones. */

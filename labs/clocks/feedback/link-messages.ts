@@ -3,7 +3,7 @@ import type { InvariantContext, NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 
 const messageIn = (envelope: unknown) => (envelope as { message: unknown }).message;
-const LINK_CALL_OPTIONS = { gist: messageIn, isOneWay: true };
+const LINK_CALL_OPTIONS = { summarize: messageIn, isOneWay: true };
 
 export const recentMessagesOf = (run: InvariantContext, node: NodeId | undefined): string[] =>
   lastCalls(run, {

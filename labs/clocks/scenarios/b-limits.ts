@@ -10,12 +10,23 @@ import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { randomTexts, slowLink } from '../checks/workload.ts';
 import { broadcastSwarm } from './h-swarm.ts';
 
-const ODD_TEXTS = ['yes', 'yes', '', '', '__proto__', 'null', '0', 'a:b|c,d "e"\n', ' é🙂 ', 'yes'];
+const EDGE_CASE_STRINGS = [
+  'yes',
+  'yes',
+  '',
+  '',
+  '__proto__',
+  'null',
+  '0',
+  'a:b|c,d "e"\n',
+  ' é🙂 ',
+  'yes',
+];
 
-/** Each node sends the same odd texts. At one node they have to wait. */
-function sendOddTexts(cluster: ClocksCluster): void {
+/** Each node sends the same edge-case strings. One node has to hold them back. */
+function sendEdgeCaseStrings(cluster: ClocksCluster): void {
   slowLink(cluster, cluster.ids.b1, cluster.ids.b2, 100);
-  for (const text of ODD_TEXTS)
+  for (const text of EDGE_CASE_STRINGS)
     for (const node of cluster.nodes) {
       broadcastWorkload(cluster).broadcast(node, text);
       cluster.run(10);
@@ -70,7 +81,7 @@ function reverseLongChain(cluster: ClocksCluster): void {
 }
 
 const CASES = [
-  ...[3, 2].map((b) => ({ b, run: sendOddTexts })),
+  ...[3, 2].map((b) => ({ b, run: sendEdgeCaseStrings })),
   ...[3, 4].map((b) => ({ b, run: answerEverything })),
   { b: 12, run: reverseLongChain },
   ...[1, 1030].map((count) => ({ b: 3, run: holdUpAnswers(count) })),

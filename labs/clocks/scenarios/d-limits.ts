@@ -1,4 +1,7 @@
-/** Part D, continued: every way to set a clock while a commit waits, odd inputs, and the swarm. */
+/**
+ * Part D, continued: every way to set a clock while a commit waits, edge-case inputs, and the
+ * swarm.
+ */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
@@ -11,21 +14,21 @@ import type { Version } from '../contract.ts';
 import { storeSwarm } from './h-swarm.ts';
 
 /** A clock that is as far ahead (1) or behind (-1) as its uncertainty allows. */
-interface Setting {
+interface ClockSetting {
   readonly uncertaintyMs: number;
   readonly direction: number;
 }
 
 /** One commit, and what happens to its clock. */
 interface Round {
-  readonly first: Setting;
+  readonly first: ClockSetting;
   /** The clock is set after this share of the wait, and two more commits begin. */
-  readonly second?: Setting & { readonly share: number };
+  readonly second?: ClockSetting & { readonly share: number };
   /** Who looks for the commits. A reader makes a store look at its clock, which hides some bugs. */
   readonly watcher: 'nobody' | 'read' | 'readAt';
 }
 
-const settings = (uncertaintiesMs: readonly number[]): Setting[] =>
+const settings = (uncertaintiesMs: readonly number[]): ClockSetting[] =>
   uncertaintiesMs.flatMap((uncertaintyMs) =>
     [1, -1].map((direction) => ({ uncertaintyMs, direction })),
   );
@@ -55,7 +58,7 @@ function runRound(cluster: ClocksCluster, { first, second, watcher }: Round): vo
     store.read(t1, key);
   };
   const onRead = (version: Version | null) => onSeen(version?.at);
-  const setAndCommit = ({ uncertaintyMs, direction }: Setting, commits: number) => {
+  const setAndCommit = ({ uncertaintyMs, direction }: ClockSetting, commits: number) => {
     store.synchronise(t1, direction * uncertaintyMs, uncertaintyMs);
     const latestMs = store.now(t1)?.latestMs ?? 0;
     const widthMs = 2 * uncertaintyMs + 1;
@@ -85,7 +88,7 @@ const readingTimesMs = (widthMs: number) => [
 ];
 
 /** Keys that every object has, empty texts, and a value that is written twice. */
-function commitOddTexts(cluster: ClocksCluster, node: NodeId): void {
+function commitEdgeCaseStrings(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   const keys = ['constructor', '__proto__', '', 'a', 'A', 'a:1', 'a1'];
   for (const key of keys) {
@@ -119,7 +122,7 @@ function keepOldVersions(cluster: ClocksCluster, node: NodeId): void {
   store.readAround(node, keyOn(node), sample);
 }
 
-/** A snapshot is asked for a minute ahead of its time, and holds up nobody. */
+/** A snapshot read at a timestamp one minute in the future must not block other calls. */
 function readFarAhead(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   store.drift(node, RATES.fast);
@@ -140,7 +143,7 @@ function waitForSeconds(cluster: ClocksCluster, node: NodeId): void {
   store.expectAnswers(VERY_LONG_MS, 'its timestamp is long past');
 }
 
-const LIMITS = [commitOddTexts, keepOldVersions, readFarAhead, waitForSeconds];
+const LIMITS = [commitEdgeCaseStrings, keepOldVersions, readFarAhead, waitForSeconds];
 
 const expectCommits = (cluster: ClocksCluster) =>
   cluster.sometimes('a commit was answered', storeWorkload(cluster).timestamps.length > 0);

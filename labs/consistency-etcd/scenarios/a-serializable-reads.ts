@@ -1,8 +1,8 @@
 /** Part A: each guarantee is broken by serializable reads, with clients that remember ever more. */
-import { defineTrial } from '../checks/trial.ts';
+import { experimentScenario } from '../checks/experiment-scenario.ts';
 
 export default [
-  defineTrial({
+  experimentScenario({
     id: 'A1',
     title: 'a serializable read misses the client’s own write; a linearizable one does not',
     points: 25,
@@ -11,7 +11,7 @@ export default [
     remember: 'nothing',
     claim: 'read-your-writes',
   }),
-  defineTrial({
+  experimentScenario({
     id: 'A2',
     title: 'a client that remembers its writes still reads backwards',
     points: 25,
@@ -20,7 +20,7 @@ export default [
     remember: 'their writes',
     claim: 'monotonic-reads',
   }),
-  defineTrial({
+  experimentScenario({
     id: 'A3',
     title: 'a client that remembers each key still misses a cause',
     points: 25,
@@ -29,7 +29,7 @@ export default [
     remember: 'each key',
     claim: 'causal',
   }),
-  defineTrial({
+  experimentScenario({
     id: 'A4',
     title: 'a client that remembers everything still gets a stale answer',
     points: 25,

@@ -55,7 +55,7 @@ interface ClassificationTask {
   readonly fail: Fail;
 }
 
-/** What a store keeps, and what a procedure has found and answered. */
+/** The guarantees of a store, and what a procedure has found and answered. */
 interface Outcome {
   readonly name: string;
   readonly keeps: Claims;

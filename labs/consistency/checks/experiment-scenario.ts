@@ -77,7 +77,7 @@ function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScen
     }
 }
 
-interface Trial {
+interface ExperimentContext {
   readonly definition: ExperimentScenario;
   readonly experiment: Experiment;
 }
@@ -85,7 +85,7 @@ interface Trial {
 /** Runs the experiment on a suspect, and returns the proof that it breaks `claim`. */
 function expectViolation(
   cluster: ConsistencyCluster,
-  { definition, experiment, claim }: Trial & { readonly claim: Claim },
+  { definition, experiment, claim }: ExperimentContext & { readonly claim: Claim },
   conditions: Conditions,
 ): readonly string[] {
   const { experiment: name, budget, orElse } = definition;
@@ -109,7 +109,7 @@ function expectViolation(
 
 function expectControlPasses(
   cluster: ConsistencyCluster,
-  { definition, experiment }: Trial,
+  { definition, experiment }: ExperimentContext,
   conditions: Conditions,
 ): void {
   const { name } = conditions.store;

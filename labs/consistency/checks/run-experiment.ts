@@ -39,11 +39,11 @@ export const leaderFor = (turn: number): NodeName => NODES[turn % NODES.length]!
 
 /** `the causal store (lag 200 ms)`: the store, with those conditions that matter to it. */
 export function describeConditions({ store: { name, design }, leader, lagMs }: Conditions): string {
-  const isLed = design.kind === 'leader' || (design.kind === 'sessions' && design.hasOneLog);
+  const hasLeader = design.kind === 'leader' || (design.kind === 'sessions' && design.hasOneLog);
   const hasLag =
     design.kind === 'sessions' || (design.kind === 'transactions' && design.copies !== 'leader');
   const lag = hasLag && lagMs !== undefined ? ` (lag ${lagMs} ms)` : '';
-  return `${name}${isLed ? `, led by ${leader} at first` : ''}${lag}`;
+  return `${name}${hasLeader ? `, led by ${leader} at first` : ''}${lag}`;
 }
 
 export function prepare(cluster: ConsistencyCluster): void {
@@ -164,7 +164,7 @@ function scheduleFaults(
     active.splice(active.indexOf(fault), 1);
     ended++;
     cluster.markChart(describeFault(fault).replace(' is ', ' is no longer '));
-    for (const { from, to } of cutOnlyBy(fault)) cluster.mend(from, to);
+    for (const { from, to } of cutOnlyBy(fault)) cluster.healLink(from, to);
     if (fault.do === 'clock') cluster.jumpClock(fault.node, -fault.byMs);
     if (
       fault.do !== 'crash' ||

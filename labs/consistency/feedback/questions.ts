@@ -53,10 +53,10 @@ const brokenBy = (operations: readonly TracedOperation[], claims: readonly Claim
 const latencyQuestion = question('price', (run) => {
   const { suspect, control } = historiesOf(run);
   const slowest = control.toSorted((a, b) => tookMs(b) - tookMs(a))[0];
-  const twin = suspect.find(({ id }) => id === slowest?.id);
-  if (!slowest || !twin || tookMs(slowest) < tookMs(twin) + 30) return undefined;
+  const counterpart = suspect.find(({ id }) => id === slowest?.id);
+  if (!slowest || !counterpart || tookMs(slowest) < tookMs(counterpart) + 30) return undefined;
   return {
-    text: `On the suspect, ${describeOperation(twin)} took ${tookMs(twin)} ms. How long does it take on the causal store?`,
+    text: `On the suspect, ${describeOperation(counterpart)} took ${tookMs(counterpart)} ms. How long does it take on the causal store?`,
     fact: `It took ${tookMs(slowest)} ms: ${slowest.node} waited for a write that the session knew of. The price of the guarantee is the rest of the lag.`,
     about: eventsOf([slowest]),
     answer: { number: tookMs(slowest), tolerance: 50, unit: 'ms' },
@@ -95,8 +95,8 @@ const onControl = question('on-control', (run) => {
   const operation = suspect.find(
     (each, i) => isOk(each) && formatOutcome(each) !== formatOutcome(control[i]!),
   );
-  const twin = control.find(({ id }) => id === operation?.id);
-  if (!operation || !twin) return undefined;
+  const counterpart = control.find(({ id }) => id === operation?.id);
+  if (!operation || !counterpart) return undefined;
   const outcomes = {
     ok: 'it succeeds, with other values',
     fail: 'it is refused, and has no effect',
@@ -104,10 +104,10 @@ const onControl = question('on-control', (run) => {
   };
   return {
     text: `On the suspect, ${describeOperation(operation)} succeeded. What becomes of it on the control?`,
-    fact: `The suspect said "${formatOutcome(operation)}". The control said "${formatOutcome(twin)}", after ${tookMs(twin)} ms.`,
-    about: eventsOf([twin]),
+    fact: `The suspect said "${formatOutcome(operation)}". The control said "${formatOutcome(counterpart)}", after ${tookMs(counterpart)} ms.`,
+    about: eventsOf([counterpart]),
     answer: {
-      choice: outcomes[twin.answer.outcome],
+      choice: outcomes[counterpart.answer.outcome],
       wrong: ['it succeeds in the same way', ...Object.values(outcomes)],
     },
   };

@@ -1,4 +1,7 @@
-/** Copying in the background: an entry reaches every node after a lag, and is visible once all that it follows is. */
+/**
+ * Asynchronous replication: an entry reaches every node after a lag, and becomes visible once all
+ * its dependencies are.
+ */
 import { sleep } from 'faultlab/node';
 import type { Answer, Entry, Request } from './protocol.ts';
 import type { Site } from './site.ts';
@@ -9,7 +12,7 @@ export const idsOf = (entries: readonly Entry[]) => entries.map(({ id }) => id);
 export const versionsIn = (entries: readonly Entry[]) =>
   entries.flatMap(({ versions }) => versions);
 
-export function background(site: Site) {
+export function asyncReplication(site: Site) {
   const visible = new Map<number, Entry>();
   const waiting: (() => void)[] = [];
   const lastSent = new Map<string, Promise<void>>();
@@ -17,7 +20,7 @@ export function background(site: Site) {
   const received = () => site.state.received ?? [];
   const has = (ids: readonly number[]) => ids.every((id) => visible.has(id));
 
-  function reveal(): void {
+  function applyReadyEntries(): void {
     const next = () => received().find(({ id, after }) => !visible.has(id) && has(after));
     for (let entry = next(); entry !== undefined; entry = next()) visible.set(entry.id, entry);
     for (const wake of waiting.splice(0)) wake();
@@ -25,7 +28,7 @@ export function background(site: Site) {
 
   function receive(entry: Entry): true {
     if (!idsOf(received()).includes(entry.id)) site.save({ received: [...received(), entry] });
-    reveal();
+    applyReadyEntries();
     return true;
   }
 
@@ -40,7 +43,7 @@ export function background(site: Site) {
     for (const peer of site.peers) lastSent.set(peer, send(peer, entry));
   }
 
-  reveal();
+  applyReadyEntries();
   for (const entry of issued()) void spread(entry);
 
   return {

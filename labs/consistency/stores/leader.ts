@@ -13,7 +13,7 @@ const ATTEMPTS = 4;
 const isNewer = (a: Log, b: Log) => (a.term - b.term || a.versions.length - b.versions.length) > 0;
 
 export function leaderStore(site: Site, { flaw }: DesignOf<'leader'>): Handlers {
-  // The terms belong to the nodes in turn, so no two lead the same.
+  // Terms are assigned to the nodes round-robin, so no term has two leaders.
   const nodes = [site.id, ...site.peers].sort();
   const ownerOf = (term: number) => nodes[term % nodes.length]!;
   const firstTerm = nodes.indexOf(site.leader);
@@ -21,8 +21,8 @@ export function leaderStore(site: Site, { flaw }: DesignOf<'leader'>): Handlers 
   const log = () => site.state.log ?? { term: firstTerm, versions: [] };
   const leads = () => ownerOf(term()) === site.id && log().term === term();
 
-  function learn(heard: number): void {
-    if (heard > term()) site.save({ term: heard });
+  function observeTerm(seenTerm: number): void {
+    if (seenTerm > term()) site.save({ term: seenTerm });
   }
 
   async function campaign(): Promise<void> {
@@ -32,10 +32,10 @@ export function leaderStore(site: Site, { flaw }: DesignOf<'leader'>): Handlers 
     if (reply?.log !== undefined && next > term()) {
       const { versions } = isNewer(reply.log, log()) ? reply.log : log();
       site.save({ term: next, log: { term: next, versions } });
-    } else if (reply !== undefined) learn(reply.term);
+    } else if (reply !== undefined) observeTerm(reply.term);
   }
 
-  async function lead({ id, actions }: Request): Promise<Answer | { term: number }> {
+  async function executeAsLeader({ id, actions }: Request): Promise<Answer | { term: number }> {
     if (!leads()) return { term: term() };
     const { versions } = log();
     const writes = versionsOf(actions, { id, stamp: stampAfter(versions) });
@@ -46,7 +46,7 @@ export function leaderStore(site: Site, { flaw }: DesignOf<'leader'>): Handlers 
     const answer = okFrom(actions, sent.versions);
     if (flaw === 'local-reads' && writes.length === 0) return answer;
     const confirmed = site.callAny('copy', sent, (reply) => {
-      learn(reply.term);
+      observeTerm(reply.term);
       return reply.term === sent.term;
     });
     if (flaw === 'early-ack' && writes.length > 0) return answer;
@@ -58,10 +58,10 @@ export function leaderStore(site: Site, { flaw }: DesignOf<'leader'>): Handlers 
       const tried = term();
       const leader = ownerOf(tried);
       const reply = await (leader === site.id
-        ? lead(request)
+        ? executeAsLeader(request)
         : site.call(leader, 'forward', request, FORWARD_MS));
       if (reply !== undefined && 'outcome' in reply) return reply;
-      learn(reply?.term ?? tried);
+      observeTerm(reply?.term ?? tried);
       if (term() === tried && !leads()) await campaign();
       if (term() === tried) break;
     }
@@ -70,13 +70,13 @@ export function leaderStore(site: Site, { flaw }: DesignOf<'leader'>): Handlers 
 
   return {
     ask,
-    forward: lead,
+    forward: executeAsLeader,
     vote(asked) {
-      learn(asked);
+      observeTerm(asked);
       return asked === term() ? { term: asked, log: log() } : { term: term() };
     },
     copy(sent) {
-      learn(sent.term);
+      observeTerm(sent.term);
       if (sent.term === term() && isNewer(sent, log())) site.save({ log: sent });
       return { term: term() };
     },

@@ -7,7 +7,7 @@ import { sessionsStore } from './sessions.ts';
 import { type Context, type Handlers, openSite, type Site } from './site.ts';
 import { transactionsStore } from './transactions.ts';
 
-const PATIENCE_MS = 600;
+const CLIENT_TIMEOUT_MS = 600;
 const METHODS = ['ask', 'forward', 'spread', 'commit', 'merge', 'vote', 'copy'] as const;
 
 function storeOf(site: Site, design: Design): Handlers {
@@ -33,7 +33,7 @@ export class StoreNode {
       node.serve(method, async (args) => {
         const { site, handlers } = await this.#opened;
         const reply = await handlers[method]!(args as never);
-        await site.cleared();
+        await site.readyToSend();
         return reply;
       });
     }
@@ -62,7 +62,7 @@ export class StoreClient {
 
   async operation(id: number, node: string, actions: readonly Action[]): Promise<Answer> {
     const answer = await this.#node
-      .call(node, 'ask', { id, actions, session: this.#session }, { timeoutMs: PATIENCE_MS })
+      .call(node, 'ask', { id, actions, session: this.#session }, { timeoutMs: CLIENT_TIMEOUT_MS })
       .catch((): Answer => ({ outcome: 'unknown' }));
     if (answer.outcome !== 'ok') return answer;
     this.#session = answer.session ?? this.#session;

@@ -1,4 +1,4 @@
-/** How a store can be built, and what clients and nodes say to each other. All files of this folder are given. */
+/** The design options of the stores, and their RPC types. All files of this folder are given. */
 import type { Action, Guarantee, NodeName } from '../contract.ts';
 
 export type SessionGuarantee = Exclude<Guarantee, 'causal' | 'sequential' | 'linearizable'>;

@@ -19,7 +19,7 @@ export function quorumStore(site: Site, { flaw }: DesignOf<'quorum'>): Handlers 
   }
 
   /** What this node and another both had; undefined when no other answers. */
-  async function agree(): Promise<Versions | undefined> {
+  async function readWithWriteBack(): Promise<Versions | undefined> {
     for (;;) {
       const sent = own();
       const merged = await site.callAny('merge', sent);
@@ -30,23 +30,25 @@ export function quorumStore(site: Site, { flaw }: DesignOf<'quorum'>): Handlers 
   }
 
   /** What this node or another has. Neither learns anything from it. */
-  async function peek(): Promise<Versions | undefined> {
+  async function readWithoutWriteBack(): Promise<Versions | undefined> {
     const theirs = await site.callAny('merge', []);
     return theirs && [...own(), ...theirs];
   }
 
   async function read({ actions }: Request): Promise<Answer> {
-    const versions = await (flaw === 'no-write-back' ? peek() : agree());
+    const versions = await (flaw === 'no-write-back'
+      ? readWithoutWriteBack()
+      : readWithWriteBack());
     return versions ? okFrom(actions, versions) : { outcome: 'fail' };
   }
 
   async function write({ id, actions }: Request): Promise<Answer> {
-    const before = await agree();
+    const before = await readWithWriteBack();
     if (before === undefined) return { outcome: 'fail' };
     merge(
       versionsOf(actions, { id, stamp: flaw === 'wall-clock' ? Date.now() : stampAfter(before) }),
     );
-    return (await agree()) ? okFrom(actions, []) : { outcome: 'unknown' };
+    return (await readWithWriteBack()) ? okFrom(actions, []) : { outcome: 'unknown' };
   }
 
   return {

@@ -1,6 +1,7 @@
 /**
- * What one node of a store has during one experiment: a state on its disk, and calls to the other nodes.
- * Nothing leaves the node before its state is synced, so the stores themselves need not think of crashes.
+ * The runtime of one store node (a site) during one experiment: its durable state, and RPCs to its
+ * peers. Nothing leaves the node before its state is synced, so the stores themselves need not
+ * think of crashes.
  */
 import { type NodeContext, sleep } from 'faultlab/node';
 import type { Entry, Log, Rpcs, Setup, Version } from './protocol.ts';
@@ -48,7 +49,7 @@ export async function openSite(node: Context, { trial, design, leader, lagMs }: 
   }
 
   /** Resolves when a message may leave: never, once the experiment is over. */
-  const cleared = () => synced.then(() => (isClosed ? new Promise<void>(() => {}) : undefined));
+  const readyToSend = () => synced.then(() => (isClosed ? new Promise<void>(() => {}) : undefined));
 
   /** Undefined when no reply came in time. */
   async function call<Method extends keyof Rpcs>(
@@ -57,7 +58,7 @@ export async function openSite(node: Context, { trial, design, leader, lagMs }: 
     args: Argument<Method>,
     timeoutMs = CALL_MS,
   ) {
-    await cleared();
+    await readyToSend();
     return node.call(peer, method, args, { timeoutMs }).catch(() => undefined);
   }
 
@@ -87,7 +88,7 @@ export async function openSite(node: Context, { trial, design, leader, lagMs }: 
     lagMs,
     state,
     save,
-    cleared,
+    readyToSend,
     call,
     callAny,
     close,

@@ -3,7 +3,7 @@
  * Its design says where a transaction runs, what it sees, and which conflicts abort it.
  */
 import { sleep } from 'faultlab/node';
-import { askLeader, background, idsOf, versionsIn } from './background.ts';
+import { askLeader, asyncReplication, idsOf, versionsIn } from './background.ts';
 import type { Answer, Commit, DesignOf, Entry, Request } from './protocol.ts';
 import type { Handlers, Site } from './site.ts';
 import { isWrite, resultOf, versionsOf } from './versions.ts';
@@ -14,18 +14,18 @@ export function transactionsStore(
   site: Site,
   { copies, sees, guards }: DesignOf<'transactions'>,
 ): Handlers {
-  const copy = background(site);
-  const current = copies === 'leader' ? copy.issued : copy.visible;
+  const replica = asyncReplication(site);
+  const current = copies === 'leader' ? replica.issued : replica.visible;
 
   function commit({ actions, seen }: Commit): Entry | null {
-    const log = copy.issued();
+    const log = replica.issued();
     const missed = versionsIn(log.filter(({ id }) => !seen.includes(id)));
     const guarded = { nothing: [], written: actions.filter(isWrite), read: actions }[guards];
     if (guarded.some(({ key }) => missed.some((version) => version.key === key))) return null;
     const id = log.length + 1;
     const after = copies === 'causal-order' ? seen : idsOf(log).slice(-1);
     const entry = { id, versions: versionsOf(actions, { id, stamp: id }), after };
-    copy.issue(entry);
+    replica.issue(entry);
     return entry;
   }
 
@@ -53,9 +53,9 @@ export function transactionsStore(
       ? commit({ actions, seen })
       : await site.call(site.leader, 'commit', { actions, seen });
     if (!entry) return { outcome: entry === null ? 'fail' : 'unknown' };
-    copy.receive(entry);
+    replica.receive(entry);
     return { outcome: 'ok', values };
   }
 
-  return { ask, commit, spread: copy.receive };
+  return { ask, commit, spread: replica.receive };
 }

@@ -12,7 +12,7 @@ export function newest(versions: readonly Version[], key: string): Version | und
 export const stampAfter = (versions: readonly Version[]) =>
   1 + Math.max(0, ...versions.map(({ stamp }) => stamp));
 
-/** What the writes among the actions leave behind. */
+/** The versions that the writes among these actions create. */
 export const versionsOf = (
   actions: readonly Action[],
   mark: Pick<Version, 'id' | 'stamp'>,

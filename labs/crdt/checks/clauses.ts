@@ -5,8 +5,8 @@ import {
   DEGRADED_MS,
   MESSAGES_MAX,
   NEWCOMER_BYTES_MAX,
+  PROPAGATION_MS,
   QUIET_BYTES_MAX,
-  SPREAD_MS,
   SYNC_MS,
 } from '../contract.ts';
 import { gossipChecker } from './gossip.ts';
@@ -16,12 +16,12 @@ import type { CrdtContract } from './types.ts';
 
 type Clause = SimulatedClause<CrdtContract>;
 
-const under = (when: string, list: readonly Clause[]): Clause[] =>
+const withPrecondition = (when: string, list: readonly Clause[]): Clause[] =>
   list.map((clause) => ({ ...clause, when }));
 
 const bytes = (count: number) => `${count.toLocaleString('en')} bytes`;
 
-const valueClauses = under('Values (part A)', [
+const valueClauses = withPrecondition('Values (part A)', [
   { id: 'sum', text: 'A counter shows the sum of the additions that its replica knows.' },
   {
     id: 'lost',
@@ -38,7 +38,7 @@ const valueClauses = under('Values (part A)', [
   },
 ]);
 
-export const gossipClauses = under('Gossip (part B)', [
+export const gossipClauses = withPrecondition('Gossip (part B)', [
   { id: 'not-here', text: 'A node delivers its own operation before `publish` returns.' },
   {
     id: 'at-most-once',
@@ -48,7 +48,7 @@ export const gossipClauses = under('Gossip (part B)', [
   { id: 'too-early', text: 'It delivers an operation after all that its publisher had delivered.' },
   {
     id: 'not-spread',
-    text: `While nothing is lost and at most one node is down, all have delivered what any of them has within ${SPREAD_MS / 1000} s.`,
+    text: `While nothing is lost and at most one node is down, all have delivered what any of them has within ${PROPAGATION_MS / 1000} s.`,
     afterRecovery: (cluster) => gossipChecker(cluster).expectRecovery(),
   },
   {
@@ -72,7 +72,7 @@ export const gossipClauses = under('Gossip (part B)', [
   },
 ]);
 
-const textClauses = under('A text (part C)', [
+const textClauses = withPrecondition('A text (part C)', [
   {
     id: 'elsewhere',
     text: 'What somebody types or deletes changes the text in just that place, at once.',
@@ -86,7 +86,7 @@ const textClauses = under('A text (part C)', [
   },
 ]);
 
-export const sharedSetClauses = under('A shared set (part D)', [
+export const sharedSetClauses = withPrecondition('A shared set (part D)', [
   { id: 'element-lost', text: 'An element stays until a replica that knows of it removes it.' },
   { id: 'element-back', text: 'Then it is gone there at once, and does not come back by itself.' },
   {
@@ -114,7 +114,7 @@ export const sharedSetClauses = under('A shared set (part D)', [
   },
 ]);
 
-const nameClauses = under('Names (part E)', [
+const nameClauses = withPrecondition('Names (part E)', [
   { id: 'answer', text: 'A leader gives a name if it knows of no owner, and only then.' },
   {
     id: 'owner',

@@ -3,7 +3,7 @@
  * classes of the other parts are pure, so their histories are enumerated instead.
  */
 import type { Envelope } from 'faultlab';
-import { LATEST_MESSAGE_MS } from '../contract.ts';
+import { MESSAGE_DELAY_MS_MAX } from '../contract.ts';
 import type { ChangeKind } from './shared-set.ts';
 import { WITH_SEPARATORS } from './steps.ts';
 
@@ -14,8 +14,8 @@ const faults = {
     partition: {},
     oneWayCut: {},
     loss: {},
-    duplication: { maxMs: LATEST_MESSAGE_MS },
-    delay: { maxMs: LATEST_MESSAGE_MS },
+    duplication: { maxMs: MESSAGE_DELAY_MS_MAX },
+    delay: { maxMs: MESSAGE_DELAY_MS_MAX },
   },
   longestFaultMs: 10_000,
 } as const;

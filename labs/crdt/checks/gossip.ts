@@ -6,7 +6,7 @@
 import { type Actions, type NodeId, randomName } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { DEGRADED_MS, SPREAD_MS } from '../contract.ts';
+import { DEGRADED_MS, PROPAGATION_MS } from '../contract.ts';
 import { describeGroup, runningNodes } from './groups.ts';
 import type { CrdtCluster } from './types.ts';
 
@@ -106,11 +106,11 @@ export class GossipChecker {
 
   /** Every operation that any running node has must reach all running nodes in time. */
   expectAllDelivered(): void {
-    const failure = this.#awaitSpread(runningNodes(this.#cluster), SPREAD_MS);
+    const failure = this.#awaitSpread(runningNodes(this.#cluster), PROPAGATION_MS);
     if (failure === undefined) return;
     this.#cluster.fail({
       ruleId: 'not-spread',
-      rule: `Within ${SPREAD_MS / 1000} s all nodes have what any of them has (contract, SPREAD_MS)`,
+      rule: `Within ${PROPAGATION_MS / 1000} s all nodes have what any of them has (contract, PROPAGATION_MS)`,
       ...failure,
     });
   }
@@ -122,7 +122,9 @@ export class GossipChecker {
     this.expectAllDelivered();
   }
 
-  /** Nodes that reach each other must exchange all, however many others are out of reach. */
+  /**
+   * Nodes that reach each other must exchange all operations, however many others are out of reach.
+   */
   expectDeliveredAmong(group: readonly NodeId[]): void {
     const failure = this.#awaitSpread(group, DEGRADED_MS);
     if (failure === undefined) return;

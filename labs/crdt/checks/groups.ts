@@ -13,11 +13,10 @@ const isNewcomer = (node: NodeId) => node.startsWith('j');
 export function connectedGroups({ running, areConnected }: Connectivity): NodeId[][] {
   const groups = running
     .filter((node) => !isNewcomer(node))
-    .map((founder) => {
-      const group = [founder];
+    .map((first) => {
+      const group = [first];
       for (const node of running)
-        if (node !== founder && group.every((member) => areConnected(member, node)))
-          group.push(node);
+        if (node !== first && group.every((member) => areConnected(member, node))) group.push(node);
       return group.sort();
     })
     .filter((group) => group.length > 1);

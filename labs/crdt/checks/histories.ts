@@ -211,7 +211,7 @@ function runHistory<Operation>(
  * A plan that deals the histories out to `seeds` consecutive seeds. They are enumerated on first
  * use, so that loading the lab stays fast.
  */
-function scheduleShare<History>(list: () => readonly History[], seeds: number) {
+function planBySeed<History>(list: () => readonly History[], seeds: number) {
   let histories: readonly History[] | undefined;
   return (draw: Draw, ids: NodeIds, seed: number) => {
     histories ??= list();
@@ -225,7 +225,7 @@ function scheduleShare<History>(list: () => readonly History[], seeds: number) {
 }
 
 /** The seeds of a grading need not be consecutive, so it has more of them. */
-const inSeeds = (seeds: number) => ({
+const commonFields = (seeds: number) => ({
   seeds: { test: seeds, grade: 2 * seeds },
   prepare: (cluster: CrdtCluster) => void outputsOf(cluster),
   run: (cluster: CrdtCluster) =>
@@ -242,16 +242,16 @@ const outputsOf = (cluster: CrdtCluster) =>
 const SEEDS = { values: 16, names: 2, texts: 30 };
 
 export const allValueHistories = {
-  ...inSeeds(SEEDS.values),
-  ...planned({ history: runStateHistory }, scheduleShare(valueHistories, SEEDS.values)),
+  ...commonFields(SEEDS.values),
+  ...planned({ history: runStateHistory }, planBySeed(valueHistories, SEEDS.values)),
 };
 
 export const allNameHistories = {
-  ...inSeeds(SEEDS.names),
-  ...planned({ history: runStateHistory }, scheduleShare(nameHistories, SEEDS.names)),
+  ...commonFields(SEEDS.names),
+  ...planned({ history: runStateHistory }, planBySeed(nameHistories, SEEDS.names)),
 };
 
 export const allTextHistories = {
-  ...inSeeds(SEEDS.texts),
-  ...planned({ history: runTextHistory }, scheduleShare(editHistories, SEEDS.texts)),
+  ...commonFields(SEEDS.texts),
+  ...planned({ history: runTextHistory }, planBySeed(editHistories, SEEDS.texts)),
 };

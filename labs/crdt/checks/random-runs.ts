@@ -1,11 +1,12 @@
 /**
  * Parts A, C and E: random runs that are longer than the enumerated histories. Each run first picks
- * one type, a few inputs and the weights of its steps (swarm testing), so that many operations meet.
+ * one type, a few inputs and the weights of its steps (swarm testing), so that many operations
+ * conflict.
  */
 import { type Draw, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
 import type { TypeName } from '../contract.ts';
 import { type MethodCall, actions as stateActions, stateChecker } from './states.ts';
-import { drainDelayedMessages, ODD_STRINGS } from './steps.ts';
+import { drainDelayedMessages, EDGE_CASE_STRINGS } from './steps.ts';
 import { actions as textActions, textChecker } from './text.ts';
 import type { CrdtCluster } from './types.ts';
 
@@ -13,20 +14,24 @@ export const VALUE_TYPES = ['counter', 'set', 'register', 'map'] as const;
 
 const AMOUNTS = [1, 1, -1, 0, 7, -7, 2 ** 32, -(2 ** 32)];
 
-interface Turn {
+interface StepOutline {
   readonly atMs: number;
   readonly kind: 'operate' | 'tell' | 'save' | 'revive';
   readonly node: NodeId;
   readonly to: NodeId;
 }
 
-/** Who does what kind of step, and when. The first and the last turn are operations. */
-function drawTurns(draw: Draw, ids: NodeIds, { hasRestarts }: { hasRestarts: boolean }): Turn[] {
+/** Who does what kind of step, and when. The first and the last step are operations. */
+function drawOutlines(
+  draw: Draw,
+  ids: NodeIds,
+  { hasRestarts }: { hasRestarts: boolean },
+): StepOutline[] {
   const nodes = Object.values<NodeId>(ids);
   const restartChance = hasRestarts ? draw.pick([0, 0.03, 0.1]) : 0;
   const sendChance = draw.pick([0.3, 0.5, 0.7]);
   const gapsMs = draw.pick([[0, 0, 0, 5], [0, 1, 5, 20], [10]]);
-  const drawKind = (): Turn['kind'] => {
+  const drawKind = (): StepOutline['kind'] => {
     if (draw.chance(2 * restartChance)) return draw.pick(['save', 'revive'] as const);
     return draw.chance(sendChance) ? 'tell' : 'operate';
   };
@@ -34,7 +39,7 @@ function drawTurns(draw: Draw, ids: NodeIds, { hasRestarts }: { hasRestarts: boo
   let atMs = 1;
   return Array.from({ length }, (_, i) => {
     const kind = i === 0 || i === length - 1 ? 'operate' : drawKind();
-    // Two lives never begin in the same millisecond, so the time of a boot can name a life.
+    // No two restarts share a millisecond, so the boot time can identify an incarnation.
     atMs += Math.max(draw.pick(gapsMs), kind === 'revive' ? 1 : 0);
     const [node = '', to = ''] = draw.shuffle(nodes);
     return { atMs, kind, node, to };
@@ -51,11 +56,12 @@ const drawNetwork = (draw: Draw) =>
 const numbered = (word: string, length: number) =>
   Array.from({ length }, (_, i) => `${word}${i + 1}`);
 
-/** Returns the generator of one run's calls. `i` is the number of the turn. */
+/** Returns the generator of one run's calls. `i` is the index of the step. */
 function drawCalls(draw: Draw, type: TypeName): (i: number) => MethodCall {
-  const drawOdd = () => draw.shuffle(ODD_STRINGS).slice(0, draw.pick([2, ODD_STRINGS.length]));
-  const keys = draw.chance(0.4) ? drawOdd() : numbered('key', draw.pick([1, 2, 3, 12]));
-  const values = draw.pick([numbered('value', 100), numbered('value', 2), drawOdd()]);
+  const drawEdgeCases = () =>
+    draw.shuffle(EDGE_CASE_STRINGS).slice(0, draw.pick([2, EDGE_CASE_STRINGS.length]));
+  const keys = draw.chance(0.4) ? drawEdgeCases() : numbered('key', draw.pick([1, 2, 3, 12]));
+  const values = draw.pick([numbered('value', 100), numbered('value', 2), drawEdgeCases()]);
   const names = numbered('name', draw.pick([1, 3, 12]));
   const removalChance = draw.pick([0.2, 0.5]);
   const clearChance = draw.pick([0, 0.3]);
@@ -88,8 +94,8 @@ function randomStateRuns(types: readonly TypeName[]) {
     ...planned(stateActions, (draw, ids) => {
       const type = draw.pick(types);
       const drawCall = drawCalls(draw, type);
-      const turns = drawTurns(draw, ids, { hasRestarts: type !== 'names' });
-      const steps = turns.map(({ atMs, kind, node, to }, i): StepOf<typeof stateActions> => {
+      const outlines = drawOutlines(draw, ids, { hasRestarts: type !== 'names' });
+      const steps = outlines.map(({ atMs, kind, node, to }, i): StepOf<typeof stateActions> => {
         if (kind === 'operate') return { atMs, do: kind, node, type, ...drawCall(i) };
         if (kind === 'tell') return { atMs, do: kind, type, from: node, to };
         return kind === 'save' ? { atMs, do: kind, type, node } : { atMs, do: kind, node };
@@ -124,13 +130,13 @@ export const randomTextRuns = {
     const lengths = draw.pick([[1], [1, 1, 2], [1, 3, 5]]);
     const places = draw.pick([[0], [1], [0, 0.5, 1], undefined, undefined]);
     const eraseChance = draw.pick([0, 0.25, 0.5]);
-    const turns = drawTurns(draw, ids, { hasRestarts: true });
-    const steps = turns.map(({ atMs, kind, node, to }, i): StepOf<typeof textActions> => {
+    const outlines = drawOutlines(draw, ids, { hasRestarts: true });
+    const steps = outlines.map(({ atMs, kind, node, to }, i): StepOf<typeof textActions> => {
       if (kind === 'tell') return { atMs, do: kind, from: node, to };
       if (kind !== 'operate') return { atMs, do: kind, node };
       const where = places !== undefined && draw.chance(0.8) ? draw.pick(places) : draw.real(0, 1);
       const edit = { atMs, node, where, letters: draw.pick(lengths) };
-      if (i < turns.length - 1 && draw.chance(eraseChance)) return { do: 'erase', ...edit };
+      if (i < outlines.length - 1 && draw.chance(eraseChance)) return { do: 'erase', ...edit };
       return { do: 'type', ...edit, ...style, isKeyByKey: draw.chance(0.4) };
     });
     return [drawNetwork(draw), ...steps];

@@ -1,12 +1,12 @@
 /**
  * Parts B and D: restarts that race with messages. A node loses its memory, while others still
- * believe what its earlier life has told them.
+ * believe what its previous incarnation told them.
  */
 import type { Cluster, NodeId } from 'faultlab';
 import { restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { shareOfSeed } from '../../kit/short-histories.ts';
-import { LATEST_MESSAGE_MS } from '../contract.ts';
+import { MESSAGE_DELAY_MS_MAX } from '../contract.ts';
 import { reboot } from './steps.ts';
 
 export interface Workload {
@@ -60,7 +60,10 @@ const RACES = (['from', 'to'] as const).flatMap((side) => [
   ...[100, 1500, 12_000].map((forMs) => behindCut(side, forMs)),
 ]);
 
-/** So many consecutive seeds run all races. It is prime, so that each race meets each size. */
+/**
+ * This many consecutive seeds cover all races. It is prime, so that each race runs at each cluster
+ * size.
+ */
 const SEEDS_FOR_ALL_RACES = 7;
 
 /**
@@ -77,12 +80,12 @@ export function raceRestarts(cluster: Cluster, { operate, expectConvergence }: W
 }
 
 /**
- * Restarts one node after another while all messages are late or repeated, so that each life gets
- * some that were meant for the one before, and the others get some of a life that is over.
+ * Restarts one node after another while all messages are late or repeated, so that each incarnation
+ * gets messages meant for its predecessor, and its peers get messages from that predecessor.
  */
 export function restartWithOldMessagesInFlight(cluster: Cluster, { operate }: Workload): void {
   const { draw, nodes } = cluster;
-  const latestMs = draw.pick([200, 900, 2500, LATEST_MESSAGE_MS]);
+  const latestMs = draw.pick([200, 900, 2500, MESSAGE_DELAY_MS_MAX]);
   const lateChance = draw.pick([0, 0.3, 0.7]);
   cluster.note(`messages are late or arrive again, by up to ${latestMs} ms`);
   cluster.filter(() => {

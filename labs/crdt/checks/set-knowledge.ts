@@ -16,7 +16,7 @@ export interface Change {
 }
 
 export interface Addition extends Change {
-  /** The replicas that know it, in their current lives. */
+  /** The replicas that know it, in their current incarnations. */
   readonly knownBy: Set<NodeId>;
   /** The replicas that know that it is undone. */
   readonly undoneOn: Set<NodeId>;

@@ -1,7 +1,7 @@
 /**
- * Parts A and E: operations on replicas, and states that travel between them. The given program
- * reports which operations each replica knows, so its value is checked at once, after each
- * operation and each merge.
+ * Parts A and E: drives and checks the state-based CRDTs. The given program reports which
+ * operations each replica knows, so its value is checked at once, after each operation and each
+ * merge.
  */
 
 import type { Actions, NodeId } from 'faultlab';

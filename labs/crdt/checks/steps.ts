@@ -24,12 +24,14 @@ export function restartEmpty(cluster: Cluster): void {
   cluster.note(NEW_HISTORY);
 }
 
-/** A string that falls apart wherever a program joins strings with a separator. */
+/** A string that breaks any program that joins and splits strings with a separator. */
 export const WITH_SEPARATORS = 'a:b c,d|e/f#g@h.i-j_k';
 
 /** Strings that are falsy, look like numbers, begin with each other, or differ only in case. */
-export const ODD_STRINGS = ['', '0', '1', '10', 'A', 'a', WITH_SEPARATORS];
+export const EDGE_CASE_STRINGS = ['', '0', '1', '10', 'A', 'a', WITH_SEPARATORS];
 
-/** Gives a word of a plan, such as `key1`, another spelling in each run. Odd strings stay. */
+/**
+ * Gives a word of a plan, such as `key1`, another spelling in each run. Edge-case strings are kept.
+ */
 export const randomizeWord = (cluster: Cluster, word: string): string =>
-  ODD_STRINGS.includes(word) ? word : randomName(cluster, word);
+  EDGE_CASE_STRINGS.includes(word) ? word : randomName(cluster, word);

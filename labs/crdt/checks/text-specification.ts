@@ -36,8 +36,8 @@ export class TextSpecification {
   readonly #convergence = new StrongConvergence();
   /** The id of the edit that typed each character. */
   readonly #typedBy = new Map<string, number>();
-  /** For each character, those that a replica has shown somewhere behind it. */
-  readonly #shownBehind = new Map<string, Set<string>>();
+  /** For each character, those that a replica has shown somewhere after it. */
+  readonly #shownAfter = new Map<string, Set<string>>();
   /** For each character, the next one of the word that was typed in one go. */
   readonly #nextInWord = new Map<string, string>();
   #hasRepeatedCharacter = false;
@@ -194,9 +194,9 @@ export class TextSpecification {
   }
 
   #recordOrder(node: NodeId, first: string, second: string): void {
-    const behind = this.#shownBehind.get(first) ?? new Set();
-    this.#shownBehind.set(first, behind.add(second));
-    if (!this.#shownBehind.get(second)?.has(first)) return;
+    const successors = this.#shownAfter.get(first) ?? new Set();
+    this.#shownAfter.set(first, successors.add(second));
+    if (!this.#shownAfter.get(second)?.has(first)) return;
     const frame = this.#frames.find(
       ({ text }) => text.includes(second) && text.indexOf(second) < text.indexOf(first),
     );

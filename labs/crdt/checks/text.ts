@@ -136,7 +136,7 @@ interface TextPosition {
   readonly where: number;
 }
 
-export interface Typing extends TextPosition {
+export interface InsertArgs extends TextPosition {
   readonly letters: number;
   /** Types the letters one by one instead of pasting them. */
   readonly isKeyByKey?: boolean;
@@ -148,7 +148,7 @@ const lengthOf = (characters: readonly string[]) => characters.join('').length;
 
 /** The actions of random plans. They count code points, so that none splits an emoji. */
 export const actions = {
-  type(cluster, { node, where, letters, isKeyByKey = false, alphabet }: Typing) {
+  type(cluster, { node, where, letters, isKeyByKey = false, alphabet }: InsertArgs) {
     const replicas = textChecker(cluster);
     const characters = [...replicas.textOf(node)];
     let at = lengthOf(characters.slice(0, Math.round(where * characters.length)));

@@ -2,7 +2,7 @@
 import type { Benchmark } from 'faultlab';
 import { awaitOperation } from '../../kit/benchmarks.ts';
 import type { CrdtContract } from '../checks/types.ts';
-import { SPREAD_MS } from '../contract.ts';
+import { PROPAGATION_MS } from '../contract.ts';
 
 export const benchmark: Benchmark<CrdtContract> = {
   nodes: { g: 16 },
@@ -12,7 +12,7 @@ export const benchmark: Benchmark<CrdtContract> = {
     const waiting = new Set(cluster.nodes);
     cluster.onEmit((node, _name, operation) => operation === `op${i}` && waiting.delete(node));
     cluster.invoke(cluster.draw.pick(cluster.nodes), 'publish', `op${i}`);
-    awaitOperation(cluster, () => waiting.size === 0, SPREAD_MS);
+    awaitOperation(cluster, () => waiting.size === 0, PROPAGATION_MS);
   },
   reference: { messages: 101, fsyncs: 0, latencyMs: 592 },
 };

@@ -16,7 +16,7 @@ import { LONG_ABSENCE_MS, reboot } from '../checks/steps.ts';
 import { gossipSwarm } from '../checks/swarms.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
 import type { CrdtContract } from '../checks/types.ts';
-import { SPREAD_MS } from '../contract.ts';
+import { PROPAGATION_MS } from '../contract.ts';
 
 export const gossip: readonly Scenario<CrdtContract>[] = [
   {
@@ -65,7 +65,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         const operation = checker.publish(publisher) ?? '';
         const others = cluster.draw.shuffle(without(cluster.nodes, publisher));
         const hasDelivered = (node: NodeId) => checker.hasDelivered(node, operation);
-        cluster.runUntil(() => others.some(hasDelivered), SPREAD_MS);
+        cluster.runUntil(() => others.some(hasDelivered), PROPAGATION_MS);
         publisher = others.find(hasDelivered) ?? publisher;
       }
       checker.expectAllDelivered();
@@ -129,7 +129,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         checker.publish(g2);
         cluster.run(20);
       }
-      cluster.run(SPREAD_MS);
+      cluster.run(PROPAGATION_MS);
       cluster.crash(g1);
       cluster.run(300);
       cluster.restart(g1);
@@ -158,7 +158,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       cluster.reportMetric(`each node sent ${expectQuiet(cluster)} bytes a second`);
       reboot(cluster, cluster.draw.pick(cluster.nodes));
       checker.expectAllDelivered();
-      cluster.run(SPREAD_MS);
+      cluster.run(PROPAGATION_MS);
       expectQuiet(cluster);
       checker.publish(cluster.draw.pick(cluster.nodes));
       checker.expectAllDelivered();
@@ -240,7 +240,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         // The node that goes down has passed its operation on to somebody, and cannot do more.
         const operation = checker.publish(down) ?? '';
         const hasLeft = () => others.some((node) => checker.hasDelivered(node, operation));
-        cluster.runUntil(hasLeft, SPREAD_MS);
+        cluster.runUntil(hasLeft, PROPAGATION_MS);
         cluster.crash(down);
         checker.expectAllDelivered();
         checker.publish(cluster.draw.pick(others));
@@ -272,8 +272,8 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       checker.publish(g1);
       cluster.heal();
       checker.expectAllDelivered();
-      // All nodes have all operations now, and a new life needs them again all the same.
-      cluster.run(SPREAD_MS);
+      // All nodes have all operations now, and a restarted node still needs them again.
+      cluster.run(PROPAGATION_MS);
       reboot(cluster, g1);
       checker.expectAllDelivered();
     },

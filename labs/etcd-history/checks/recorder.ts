@@ -1,6 +1,6 @@
 /**
- * Part A: the submission's client, and a rival that reads and writes the same keys. Both go into
- * one history.
+ * Part A: records one history of the submission's client and a competing client (the rival) that
+ * uses the same keys.
  */
 import {
   allowOnly,

@@ -21,7 +21,10 @@ export interface Case {
   readonly on: (key: string) => Operation;
 }
 
-/** An operation of the submission that is open. Without `held` it has ended undisturbed. */
+/**
+ * An operation of the submission. `held` is its intercepted request, or undefined if it completed
+ * without one.
+ */
 export interface Round {
   readonly operation: Operation;
   readonly held: HeldRequest | undefined;
@@ -74,7 +77,7 @@ export class Rounds {
   }
 
   /** Waits for the result, lets the rival read the key, and checks the history. */
-  async judge({ operation, result }: Round, lookAt: string): Promise<Result> {
+  async checkResult({ operation, result }: Round, lookAt: string): Promise<Result> {
     await result;
     await this.recorder.rivalReads(operation.key);
     await this.recorder.expectLinearizable(lookAt);

@@ -77,12 +77,12 @@ function expectAtomic(drill: EtcdDrill, rounds: Rounds, rivalWrites: 'another' |
         await recorder.rivalWrites(operation.key, value);
         held.pass();
       }
-      return rounds.judge(round, lookAt);
+      return rounds.checkResult(round, lookAt);
     }),
   );
 }
 
-async function expectPersistent(drill: EtcdDrill, rounds: Rounds): Promise<void> {
+async function expectRetriesOnConflict(drill: EtcdDrill, rounds: Rounds): Promise<void> {
   for (const each of [APPEND, CAS]) {
     const what = `a ${each.on('').kind} that a rival overtakes up to ${OVERTAKES_MAX} times`;
     await rounds.recorder.expectOkAttempt(rounds.node, what, async () => {
@@ -92,7 +92,7 @@ async function expectPersistent(drill: EtcdDrill, rounds: Rounds): Promise<void>
       for (let i = 0; round.held && i < OVERTAKES_MAX && drill.nowMs < endMs; i++)
         round = await rounds.overtake(round, each === CAS ? 'a' : `r${i}`);
       round.held?.pass();
-      return rounds.judge(round, 'what does your client say when it has lost many races?');
+      return rounds.checkResult(round, 'what does your client say when it has lost many races?');
     });
   }
 }
@@ -108,7 +108,7 @@ const atomic: ServerScenario<'etcd'> = {
     await expectFaultFreeOperations(rounds);
     await expectAtomic(drill, rounds, 'another');
     await expectAtomic(drill, rounds, 'the same');
-    await expectPersistent(drill, rounds);
+    await expectRetriesOnConflict(drill, rounds);
   },
 };
 
@@ -144,19 +144,22 @@ const lostReply: ServerScenario<'etcd'> = {
       for (const each of [...WRITES, ...ON_EMPTY_TEXT]) {
         const round = await rounds.begin(each);
         await loseReply(round, code);
-        await rounds.judge(round, lostReply.lookAt);
+        await rounds.checkResult(round, lostReply.lookAt);
       }
     }
     for (const each of WRITES) {
       const secondTry = await rounds.overtake(await rounds.begin(each), each === CAS ? 'a' : 'c');
       await loseReply(secondTry, timeoutCode);
-      await rounds.judge(secondTry, lostReply.lookAt);
+      await rounds.checkResult(secondTry, lostReply.lookAt);
     }
     for (const each of WRITES) {
       const round = await rounds.begin(each);
       await loseReply(round, timeoutCode);
       refuseNextConnections(drill);
-      await rounds.judge(round, 'what does the error of a later request say about an earlier one?');
+      await rounds.checkResult(
+        round,
+        'what does the error of a later request say about an earlier one?',
+      );
     }
     allowOnly(drill, CLIENT_OPERATIONS);
     await rounds.expectOk(WRITES);
@@ -175,12 +178,12 @@ async function arriveLate(drill: EtcdDrill, rounds: Rounds, round: Round): Promi
   const code = timeoutCodeOf(drill);
   if (held) drill.note(`the ${held.op} of your ${operation.kind} is held up, and you get ${code}`);
   held?.lose(code);
-  await rounds.judge(round, lateRequest.lookAt);
+  await rounds.checkResult(round, lateRequest.lookAt);
   if (!held || !isWrite(held.op)) return;
   if (operation.kind === 'put') await rounds.recorder.rivalWrites(operation.key, 'r');
   drill.note('now it arrives');
   await held.deliver();
-  await rounds.judge(round, lateRequest.lookAt);
+  await rounds.checkResult(round, lateRequest.lookAt);
 }
 
 async function expectUnsentFails(drill: EtcdDrill, rounds: Rounds): Promise<void> {
@@ -194,7 +197,7 @@ async function expectUnsentFails(drill: EtcdDrill, rounds: Rounds): Promise<void
       if (isWrite(op)) writes++;
       return perform();
     });
-    const { outcome } = await rounds.judge(round, lateRequest.lookAt);
+    const { outcome } = await rounds.checkResult(round, lateRequest.lookAt);
     drill.expect(!round.held || writes > 0 || outcome === 'fail', {
       ...UNSENT_FAILS,
       evidence: `the only write of your ${round.operation.kind} got no connection, and was called ${outcome}`,

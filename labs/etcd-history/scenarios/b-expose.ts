@@ -6,7 +6,7 @@ import type { ServerScenario } from 'faultlab';
 import { allowOnly, type EtcdDrill, pickBySeed } from '../../kit/etcd.ts';
 import { BenchClient, type Flaw } from '../checks/bench-client.ts';
 import { History } from '../checks/history.ts';
-import { type Bench, OPERATIONS_MAX, type RegisterOperation } from '../contract.ts';
+import { type Harness, OPERATIONS_MAX, type RegisterOperation } from '../contract.ts';
 
 function isOperation(operation: RegisterOperation | undefined): boolean {
   if (typeof operation?.key !== 'string' || operation.key === '') return false;
@@ -15,7 +15,7 @@ function isOperation(operation: RegisterOperation | undefined): boolean {
   return operation.kind === 'put' ? typeof operation.value === 'string' : operation.kind === 'get';
 }
 
-function createBench(drill: EtcdDrill, history: History, clients: readonly BenchClient[]): Bench {
+function createBench(drill: EtcdDrill, history: History, clients: readonly BenchClient[]): Harness {
   const { cluster } = drill;
   const clientAt = (name: string) =>
     clients[cluster.nodes.indexOf(drill.node(name))] as BenchClient;

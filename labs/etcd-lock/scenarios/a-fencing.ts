@@ -13,9 +13,9 @@ import {
   pickBySeed,
   read,
 } from '../../kit/etcd.ts';
-import { Holders, LAPSES_WITHIN_SECONDS, LOCK_LAPSES } from '../checks/holders.ts';
+import { EXPIRES_WITHIN_SECONDS, LOCK_EXPIRES, LockDriver } from '../checks/lock-driver.ts';
 import { atEachLoss } from '../checks/steps.ts';
-import { type Hold, LOCK_KEY } from '../contract.ts';
+import { LOCK_KEY, type LockHandle } from '../contract.ts';
 
 const SHORT_TTL_SECONDS = 2;
 
@@ -41,30 +41,30 @@ const FENCED = {
  * its reply. A token that is not fixed when the lock is taken, such as the time, is then out of
  * order.
  */
-async function overtake(drill: EtcdDrill, holders: Holders, late: 'request' | 'reply') {
-  const { workerNode, rivalNode } = holders;
+async function overtake(drill: EtcdDrill, driver: LockDriver, late: 'request' | 'reply') {
+  const { workerNode, rivalNode } = driver;
   await atEachStep(drill, async (stop) => {
-    const { held, result } = await stop(() => holders.tryAcquire(workerNode));
+    const { held, result } = await stop(() => driver.tryAcquire(workerNode));
     if (late === 'reply') await held?.deliver();
-    const key = await holders.lockKey();
+    const key = await driver.lockKey();
     drill.expect(key === undefined || key.lease !== undefined, {
-      ...LOCK_LAPSES,
+      ...LOCK_EXPIRES,
       evidence: `a worker stands still in acquire, and the key ${LOCK_KEY} has no lease`,
     });
     // A worker whose lease survives can still take the lock after the rival.
     const ended = new Set([key?.lease, ...(late === 'reply' ? (held?.leases ?? []) : [])]);
-    for (const lease of ended) if (lease !== undefined) await holders.expireLease({ lease });
+    for (const lease of ended) if (lease !== undefined) await driver.expireLease({ lease });
     drill.note(
       `a rival takes the lock and releases it${held ? `, while the ${late} for a ${held.op} of acquire is on its way` : ''}`,
     );
-    const rival = await holders.expectAcquire(rivalNode);
-    await holders.expectRelease(rivalNode, rival);
+    const rival = await driver.expectAcquire(rivalNode);
+    await driver.expectRelease(rivalNode, rival);
     held?.pass();
     const own = await result;
     if (own === undefined) return;
-    if (own.lease === key?.lease) return holders.expectTokenOrder(own, rival);
-    holders.expectTokenOrder(rival, await holders.expectGranted(own));
-    await holders.expectRelease(workerNode, own);
+    if (own.lease === key?.lease) return driver.expectTokenOrder(own, rival);
+    driver.expectTokenOrder(rival, await driver.expectGranted(own));
+    await driver.expectRelease(workerNode, own);
   });
 }
 
@@ -75,15 +75,15 @@ const exclusive: ServerScenario<'etcd'> = {
   nodes: 3,
   lookAt: 'what can a rival do between two of your requests?',
   async run(drill) {
-    const holders = new Holders(drill);
-    const { workerNode, rivalNode } = holders;
-    let previous: Hold | undefined;
+    const driver = new LockDriver(drill);
+    const { workerNode, rivalNode } = driver;
+    let previous: LockHandle | undefined;
     await atEachStep(drill, async (stop) => {
-      const { held, result } = await stop(() => holders.tryAcquire(workerNode));
+      const { held, result } = await stop(() => driver.tryAcquire(workerNode));
       drill.note(
         `a rival at ${rivalNode.name} calls acquire${held ? `, before the ${held.op} at ${workerNode.name} arrives` : ''}`,
       );
-      const rival = await holders.tryAcquire(rivalNode);
+      const rival = await driver.tryAcquire(rivalNode);
       held?.pass();
       const own = await result;
       drill.expect(!(own && rival), {
@@ -91,13 +91,13 @@ const exclusive: ServerScenario<'etcd'> = {
         evidence: `both got it, with tokens ${own?.token} and ${rival?.token}`,
         lookAt: exclusive.lookAt,
       });
-      const hold = await holders.expectGranted(own ?? rival);
-      if (previous) holders.expectTokenOrder(previous, hold);
+      const hold = await driver.expectGranted(own ?? rival);
+      if (previous) driver.expectTokenOrder(previous, hold);
       previous = hold;
-      await holders.expectRelease(workerNode, hold);
+      await driver.expectRelease(workerNode, hold);
     });
-    await overtake(drill, holders, 'request');
-    await overtake(drill, holders, 'reply');
+    await overtake(drill, driver, 'request');
+    await overtake(drill, driver, 'reply');
   },
 };
 
@@ -109,16 +109,16 @@ const expiry: ServerScenario<'etcd'> = {
   lookAt:
     'what ends the lock of a dead holder, and what does etcd answer for a lease that has ended?',
   async run(drill) {
-    const holders = new Holders(drill);
-    const { workerNode, rivalNode } = holders;
+    const driver = new LockDriver(drill);
+    const { workerNode, rivalNode } = driver;
     const renewRule = {
       ...RENEW_REPORTS,
       lookAt: expiry.lookAt,
     };
-    const activeHold = await holders.expectAcquire(rivalNode);
+    const activeHold = await driver.expectAcquire(rivalNode);
     // A keepalive does not go through the log: a leader that has not applied the grant yet would
     // deny the lease.
-    await holders.waitUntilApplied();
+    await driver.waitUntilApplied();
     const { held, result } = await holdRequest(
       drill,
       (op) => op === 'keepAlive',
@@ -130,9 +130,9 @@ const expiry: ServerScenario<'etcd'> = {
       ...renewRule,
       evidence: `for the holder it gave ${JSON.stringify(answer)}${held ? '' : ', without a keepAlive'}`,
     });
-    await holders.expectTtl(activeHold);
-    await holders.expireLease(activeHold);
-    const expectLost = async ({ name }: EtcdServer, hold: Hold, state: string) => {
+    await driver.expectTtl(activeHold);
+    await driver.expireLease(activeHold);
+    const expectLost = async ({ name }: EtcdServer, hold: LockHandle, state: string) => {
       const lateAnswer = await drill.call('renew', [name, hold]);
       drill.expect(lateAnswer === false, {
         ...renewRule,
@@ -143,17 +143,17 @@ const expiry: ServerScenario<'etcd'> = {
 
     // On a slow machine such a short lease can expire before acquire returns, and then the lock
     // need not be granted.
-    const silent = (await holders.tryAcquire(workerNode, SHORT_TTL_SECONDS)) ?? activeHold;
+    const silent = (await driver.tryAcquire(workerNode, SHORT_TTL_SECONDS)) ?? activeHold;
     drill.note(`a worker takes the lock for ${SHORT_TTL_SECONDS} s, and falls silent`);
     await drill.eventually(
-      async () => (await holders.lockKey()) === undefined,
+      async () => (await driver.lockKey()) === undefined,
       {
-        ...LOCK_LAPSES,
+        ...LOCK_EXPIRES,
         evidence: () => `a lock for ${SHORT_TTL_SECONDS} s is still held`,
       },
-      { withinMs: LAPSES_WITHIN_SECONDS * 1000 },
+      { withinMs: EXPIRES_WITHIN_SECONDS * 1000 },
     );
-    await holders.expectAcquire(rivalNode);
+    await driver.expectAcquire(rivalNode);
     await expectLost(workerNode, silent, 'another held the lock');
   },
 };
@@ -165,20 +165,20 @@ const fenced: ServerScenario<'etcd'> = {
   nodes: 3,
   lookAt: 'who checks that you still hold the lock, and how long before the change?',
   async run(drill) {
-    const holders = new Holders(drill);
-    const { workerNode, rivalNode } = holders;
+    const driver = new LockDriver(drill);
+    const { workerNode, rivalNode } = driver;
     const key = pickBySeed(drill, ['ledger', 'config', 'schedule']);
     for (const [call, ...args] of [['write', key, 'of the sleeper'], ['release']] as const) {
       await atEachStep(drill, async (stop) => {
-        const staleHold = await holders.expectAcquire(workerNode);
-        await holders.expectWrite(workerNode, staleHold, key, 'old');
+        const staleHold = await driver.expectAcquire(workerNode);
+        await driver.expectWrite(workerNode, staleHold, key, 'old');
         const { held, result } = await stop(() =>
           drill.call(call, [workerNode.name, staleHold, ...args]),
         );
-        await holders.expireLease(staleHold);
-        const wasInTime = (await holders.expectKept(key)) !== 'old';
-        const successor = await holders.expectAcquire(rivalNode);
-        await holders.expectWrite(rivalNode, successor, key, 'of the successor');
+        await driver.expireLease(staleHold);
+        const wasInTime = (await driver.expectKept(key)) !== 'old';
+        const successor = await driver.expectAcquire(rivalNode);
+        await driver.expectWrite(rivalNode, successor, key, 'of the successor');
         if (held) drill.note(`only now the ${held.op} of the former holder's ${call} arrives`);
         held?.pass();
         const answer = await result;
@@ -191,22 +191,22 @@ const fenced: ServerScenario<'etcd'> = {
             lookAt: fenced.lookAt,
           },
         );
-        drill.expect(call !== 'release' || (await holders.lockKey())?.lease === successor.lease, {
+        drill.expect(call !== 'release' || (await driver.lockKey())?.lease === successor.lease, {
           ...RELEASE_IS_FENCED,
           evidence: `token ${successor.token} held the lock, and release with token ${staleHold.token} has freed it`,
           lookAt: fenced.lookAt,
         });
-        await holders.expireLease(await holders.expectGranted(successor));
+        await driver.expireLease(await driver.expectGranted(successor));
       });
     }
     for (const end of ['has lapsed', 'is released']) {
-      const last = await holders.expectAcquire(workerNode);
-      await holders.expectWrite(workerNode, last, key, 'in time');
-      if (end === 'has lapsed') await holders.expireLease(last);
-      else await holders.expectRelease(workerNode, last);
+      const last = await driver.expectAcquire(workerNode);
+      await driver.expectWrite(workerNode, last, key, 'in time');
+      if (end === 'has lapsed') await driver.expireLease(last);
+      else await driver.expectRelease(workerNode, last);
       drill.note(`the lock ${end}, and nobody takes it`);
       const answer = await drill.call('write', [workerNode.name, last, key, 'too late']);
-      const found = await holders.expectKept(key);
+      const found = await driver.expectKept(key);
       drill.expect(answer === false && found === 'in time', {
         ...FENCED,
         evidence: `the lock was free; write with token ${last.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(found)}`,
@@ -217,7 +217,7 @@ const fenced: ServerScenario<'etcd'> = {
 };
 
 /** Checks that a `renew` whose keepAlive is lost on its way sends another. */
-async function expectKeepAliveRetried(drill: EtcdDrill, { name }: EtcdServer, hold: Hold) {
+async function expectKeepAliveRetried(drill: EtcdDrill, { name }: EtcdServer, hold: LockHandle) {
   const renew = () => drill.call('renew', [name, hold]);
   const { held, result } = await holdRequest(drill, (op) => op === 'keepAlive', renew);
   let hasArrived = false;
@@ -236,10 +236,10 @@ async function expectKeepAliveRetried(drill: EtcdDrill, { name }: EtcdServer, ho
 }
 
 /** Checks that no loss makes a call of a former holder succeed. */
-async function expectFencedDespiteLoss(drill: EtcdDrill, holders: Holders, former: Hold) {
-  const { workerNode, rivalNode } = holders;
-  const successor = await holders.expectAcquire(workerNode);
-  await holders.expectWrite(workerNode, successor, 'ledger', 'of the successor');
+async function expectFencedDespiteLoss(drill: EtcdDrill, driver: LockDriver, former: LockHandle) {
+  const { workerNode, rivalNode } = driver;
+  const successor = await driver.expectAcquire(workerNode);
+  await driver.expectWrite(workerNode, successor, 'ledger', 'of the successor');
   const lookAt = 'does the request after an error have the same condition as the first?';
   for (const [rule, call, ...args] of [
     [RENEW_REPORTS, 'renew'],
@@ -248,8 +248,8 @@ async function expectFencedDespiteLoss(drill: EtcdDrill, holders: Holders, forme
   ] as const) {
     await atEachLoss(drill, async (withLoss) => {
       const answer = await withLoss(() => drill.call(call, [rivalNode.name, former, ...args]));
-      const found = await holders.expectKept('ledger');
-      const isHeld = (await holders.lockKey())?.lease === successor.lease;
+      const found = await driver.expectKept('ledger');
+      const isHeld = (await driver.lockKey())?.lease === successor.lease;
       const isRefused = call === 'release' || answer === false;
       drill.expect(isRefused && isHeld && found === 'of the successor', {
         ...rule,
@@ -267,24 +267,22 @@ const lostReply: ServerScenario<'etcd'> = {
   nodes: 3,
   lookAt: 'when your second try finds the lock taken, who has taken it?',
   async run(drill) {
-    const holders = new Holders(drill);
-    const { workerNode, rivalNode } = holders;
+    const driver = new LockDriver(drill);
+    const { workerNode, rivalNode } = driver;
     await atEachLoss(drill, async (withLoss) => {
-      const hold = await holders.expectGranted(
-        await withLoss(() => holders.tryAcquire(workerNode)),
-      );
-      await holders.expectWrite(workerNode, hold, 'ledger', `by token ${hold.token}`);
-      await holders.expireLease(hold);
+      const hold = await driver.expectGranted(await withLoss(() => driver.tryAcquire(workerNode)));
+      await driver.expectWrite(workerNode, hold, 'ledger', `by token ${hold.token}`);
+      await driver.expireLease(hold);
     });
     await atEachLoss(drill, async (withLoss) => {
-      const hold = await holders.expectAcquire(workerNode);
-      await withLoss(() => holders.expectRelease(workerNode, hold));
+      const hold = await driver.expectAcquire(workerNode);
+      await withLoss(() => driver.expectRelease(workerNode, hold));
     });
 
-    const hold = await holders.expectAcquire(rivalNode);
-    await holders.waitUntilApplied();
+    const hold = await driver.expectAcquire(rivalNode);
+    await driver.waitUntilApplied();
     await atEachLoss(drill, async (withLoss) => {
-      const second = await withLoss(() => holders.tryAcquire(workerNode));
+      const second = await withLoss(() => driver.tryAcquire(workerNode));
       drill.expect(second === undefined, {
         ...ONE_HOLDER,
         evidence: `token ${hold.token} held the lock, and another worker got it, too`,
@@ -301,11 +299,11 @@ const lostReply: ServerScenario<'etcd'> = {
     });
     let writes = 0;
     await atEachLoss(drill, (withLoss) =>
-      withLoss(() => holders.expectWrite(rivalNode, hold, 'ledger', `entry ${++writes}`)),
+      withLoss(() => driver.expectWrite(rivalNode, hold, 'ledger', `entry ${++writes}`)),
     );
     await expectKeepAliveRetried(drill, rivalNode, hold);
-    await holders.expireLease(hold);
-    await expectFencedDespiteLoss(drill, holders, hold);
+    await driver.expireLease(hold);
+    await expectFencedDespiteLoss(drill, driver, hold);
   },
 };
 

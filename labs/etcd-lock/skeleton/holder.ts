@@ -4,7 +4,7 @@
  * Each function asks the member `name`. Everything you can do is in `faultlab/etcd`. The contract is in the handout.
  */
 import type { EtcdCluster } from 'faultlab/etcd';
-import { type Hold, LOCK_KEY } from './contract.ts';
+import { LOCK_KEY, type LockHandle } from './contract.ts';
 
 export { mirror } from './mirror.ts';
 
@@ -13,14 +13,18 @@ export async function acquire(
   cluster: EtcdCluster,
   name: string,
   ttlSeconds: number,
-): Promise<Hold | undefined> {
+): Promise<LockHandle | undefined> {
   // TODO(A): a lease, and a key that only one can create.
   void [cluster, name, ttlSeconds, LOCK_KEY];
   return undefined;
 }
 
 /** Keeps the lease alive, once. False when the lock is lost. */
-export async function renew(cluster: EtcdCluster, name: string, hold: Hold): Promise<boolean> {
+export async function renew(
+  cluster: EtcdCluster,
+  name: string,
+  hold: LockHandle,
+): Promise<boolean> {
   // TODO(A): what does etcd answer for a lease that has ended?
   void [cluster, name, hold];
   return false;
@@ -30,7 +34,7 @@ export async function renew(cluster: EtcdCluster, name: string, hold: Hold): Pro
 export async function write(
   cluster: EtcdCluster,
   name: string,
-  hold: Hold,
+  hold: LockHandle,
   key: string,
   value: string,
 ): Promise<boolean> {
@@ -40,7 +44,7 @@ export async function write(
 }
 
 /** Frees the lock, if this hold still has it. */
-export async function release(cluster: EtcdCluster, name: string, hold: Hold): Promise<void> {
+export async function release(cluster: EtcdCluster, name: string, hold: LockHandle): Promise<void> {
   // TODO(A): whose lock is it by now?
   void [cluster, name, hold];
 }

@@ -18,9 +18,9 @@ import {
 import { repairWithoutOutage } from '../checks/replacement.ts';
 
 /** An unfinished repair: what a colleague has done about the lost node, through a healthy one. */
-type Attempt = (drill: EtcdDrill, lost: EtcdServer, healthy: EtcdServer) => Promise<void>;
+type PartialRepair = (drill: EtcdDrill, lost: EtcdServer, healthy: EtcdServer) => Promise<void>;
 
-async function replace(drill: EtcdDrill, lost: EtcdServer, attempt?: Attempt): Promise<void> {
+async function replace(drill: EtcdDrill, lost: EtcdServer, attempt?: PartialRepair): Promise<void> {
   const [healthy] = otherNodes(drill, lost);
   const expectOnlyReplaced = await rememberIds(drill);
   const lostId = await idOf(drill, lost);
@@ -48,7 +48,7 @@ function addMember(drill: EtcdDrill, { client }: EtcdServer, url: string, isLear
   });
 }
 
-const ATTEMPTS: readonly Attempt[] = [
+const ATTEMPTS: readonly PartialRepair[] = [
   async (drill, lost, healthy) => {
     // A port of this cluster, where no peer ever answers.
     await addMember(drill, healthy, `http://127.0.0.1:${lost.port}`, false);

@@ -1,6 +1,6 @@
 /**
- * Members of a real consumer group, each a process with the submission in it, and the orders that
- * keep them busy.
+ * Drives a real consumer group: runs the submission in one process per member, and produces orders
+ * for them.
  */
 import type { Heartbeat, KafkaRecord, TopicPartition } from 'faultlab/kafka';
 import { GROUP, type Transaction } from '../contract.ts';

@@ -256,7 +256,10 @@ async function publishTimedOut(drill: KafkaDrill, publisher: Publisher): Promise
   await publisher.publish();
 }
 
-/** The errors of one order's attempts. Some tempt a producer to begin anew, and so does their number. */
+/**
+ * The errors of one order's attempts. Some of these codes, and so many failures in a row, tempt a
+ * producer to start over.
+ */
 const ERRORS_IN_A_ROW = [
   'NO_ANSWER',
   'UNREACHABLE',

@@ -13,7 +13,7 @@ import {
 } from '../checks/steps.ts';
 import { ORDERS, TOPIC } from '../contract.ts';
 
-/** With six, the longer copy ends at an offset that is the smaller one as text. */
+/** With six, the longer log's end offset sorts first if offsets are compared as strings. */
 const ordersPerStep = ({ seed }: KafkaDrill) => (seed % 2 === 1 ? 4 : 6);
 /** A repair may start three JVMs, one after the other. */
 const REPAIR = { withinMs: 180_000 };

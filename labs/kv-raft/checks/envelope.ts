@@ -14,11 +14,11 @@ export type KvInput = {
 };
 
 export const SLOWEST_CLOCK_RATE = 0.01;
-export const LATEST_MESSAGE_MS = 65_000;
+export const MESSAGE_DELAY_MS_MAX = 65_000;
 export const LONGEST_CLOCK_JUMP_MS = 3_600_000;
 export const SLOWEST_FSYNC_MS = 40;
 
-const EVERYBODY = ['n', 'c'];
+const ALL_NODE_KINDS = ['n', 'c'];
 
 export const envelope = {
   sizes: [
@@ -35,11 +35,11 @@ export const envelope = {
     partition: {},
     oneWayCut: {},
     loss: {},
-    duplication: { maxMs: LATEST_MESSAGE_MS },
-    delay: { maxMs: LATEST_MESSAGE_MS },
+    duplication: { maxMs: MESSAGE_DELAY_MS_MAX },
+    delay: { maxMs: MESSAGE_DELAY_MS_MAX },
     slowDisk: { of: ['n'], maxMs: SLOWEST_FSYNC_MS },
-    clockDrift: { of: EVERYBODY, minRate: SLOWEST_CLOCK_RATE, maxRate: 1 },
-    clockJump: { of: EVERYBODY, maxMs: LONGEST_CLOCK_JUMP_MS },
+    clockDrift: { of: ALL_NODE_KINDS, minRate: SLOWEST_CLOCK_RATE, maxRate: 1 },
+    clockJump: { of: ALL_NODE_KINDS, maxMs: LONGEST_CLOCK_JUMP_MS },
   },
   longestFaultMs: 10_000,
   inputs: {

@@ -3,14 +3,14 @@
 import type { Invariant, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { monotonicApply } from '../../kit/state-machines.ts';
-import type { Reached } from '../contract.ts';
+import type { AppliedState } from '../contract.ts';
 import type { KvRaftContract } from './types.ts';
 
 /** A replicated state machine is deterministic (Raft §2): the same log gives the same state. */
 function sameStatePerIndex(): Invariant<KvRaftContract> {
   const firstReports = new Map<
     number,
-    Reached & { readonly node: NodeId; readonly atMs: number }
+    AppliedState & { readonly node: NodeId; readonly atMs: number }
   >();
   return {
     name: 'one-state',

@@ -10,7 +10,7 @@ import type { KvRaftContract } from './types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from './workload.ts';
 
 /** Keys and values that a format of commands or snapshots may mangle. */
-export const ODD_TEXTS = [
+export const EDGE_CASE_STRINGS = [
   ' two  words ',
   'a:b,c;d|e=f/g#h',
   '"quoted" \\ \'',
@@ -111,10 +111,10 @@ export function reboot(cluster: Cluster<KvRaftContract>, server: NodeId): void {
 }
 
 /**
- * Lets a stranded leader hear what has become of its entries, while its clients reach nobody else.
- * Then ends all faults, and waits for these clients.
+ * Lets an isolated leader learn what has become of its entries, while its clients reach nobody
+ * else. Then ends all faults, and waits for these clients.
  */
-export function rejoinStranded(
+export function rejoinIsolatedLeader(
   cluster: Cluster<KvRaftContract>,
   leader: NodeId,
   clients: readonly NodeId[],

@@ -50,7 +50,7 @@ function firstWrongRead(run: FailedRun, store: StoreTrace, suspects: readonly Cl
 export const storeTraceOf = (run: Pick<FailedRun, 'trace'>) =>
   new StoreTrace(run, { decode: decodeCommand });
 
-/** A command in a format of the student's own stands for the last request whose fields it holds. */
+/** Maps a command in a custom format to the last request whose fields it contains. */
 function decodeCommand(text: string, arrived: readonly Exchange[]): unknown {
   const parsed = tryParseJson(text);
   if (parsed === null || requestIn(parsed) !== undefined) return parsed;

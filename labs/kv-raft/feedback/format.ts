@@ -3,11 +3,11 @@
 import type { MessageFormattersOf, MessageOf, OutputFormattersOf } from 'faultlab';
 import type { KvRaftContract } from '../checks/types.ts';
 import { describeOperation } from '../checks/workload.ts';
-import type { Reached } from '../contract.ts';
+import type { AppliedState } from '../contract.ts';
 
 const progressFormatter =
   (verb: string) =>
-  ({ index, keys }: Reached) => {
+  ({ index, keys }: AppliedState) => {
     return `has ${verb} index ${index}, and holds ${keys || 'no'} key${keys === 1 ? '' : 's'}`;
   };
 

@@ -10,8 +10,8 @@ import { drawOperations, invokeOperation } from '../checks/operations.ts';
 import { expectUnanswered } from '../checks/persistent-faults.ts';
 import { LONG_RUN, RANDOM_A, SCRIPTED } from '../checks/seeds.ts';
 import {
+  EDGE_CASE_STRINGS,
   isolateWithClients,
-  ODD_TEXTS,
   reboot,
   resetClocks,
   settleSlowClients,
@@ -28,7 +28,7 @@ const LONG_OUTAGE_MS = 120_000;
 
 const SEMANTICS_QUESTION =
   'what does each kind of operation do to a key that holds something, and to one that is empty?';
-const ODD_TEXT_QUESTION =
+const EDGE_CASE_QUESTION =
   'does apply get the very strings of the request, and does it compare and join them as strings?';
 
 function expectResult(
@@ -219,8 +219,8 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       const { x } = startWithLeader(cluster);
       const expect = (input: Operation, expected: Result) =>
-        expectResult(cluster, input, expected, ODD_TEXT_QUESTION);
-      for (const text of ODD_TEXTS) {
+        expectResult(cluster, input, expected, EDGE_CASE_QUESTION);
+      for (const text of EDGE_CASE_STRINGS) {
         const key = x + text;
         expect({ kind: 'put', key, value: text }, {});
         expect({ kind: 'append', key, value: text }, {});

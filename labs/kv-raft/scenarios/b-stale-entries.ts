@@ -1,15 +1,19 @@
-/** Part B, continued: entries and requests that come back when their time is over (Raft §8). */
+/** Part B, continued: stale log entries and late duplicates of requests (Raft §8). */
 
 import { type Cluster, randomName, type Scenario } from 'faultlab';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { LATEST_MESSAGE_MS, LONGEST_CLOCK_JUMP_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
+import {
+  LONGEST_CLOCK_JUMP_MS,
+  MESSAGE_DELAY_MS_MAX,
+  SLOWEST_FSYNC_MS,
+} from '../checks/envelope.ts';
 import { expectConverged, finish } from '../checks/final-checks.ts';
 import { LONG_RUN, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import {
   isolateWithClients,
   isRequest,
-  rejoinStranded,
+  rejoinIsolatedLeader,
   sendLateCopies,
   slowClocks,
   transferLeadership,
@@ -115,10 +119,10 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       }
       workload.awaitLeader(others);
       workload.callAndWait(c4, { kind: 'append', key: y, value });
-      cluster.mend(c3, others);
+      cluster.healLink(c3, others);
       cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 100);
       workload.appendAndWait(c4, y);
-      rejoinStranded(cluster, leader, stranded);
+      rejoinIsolatedLeader(cluster, leader, stranded);
       finish(cluster);
     },
   },
@@ -166,7 +170,7 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const startMs = cluster.nowMs;
       cluster.filter((message) =>
         isRequest(message) && message.from !== writer
-          ? { duplicateAfterMs: LATEST_MESSAGE_MS }
+          ? { duplicateAfterMs: MESSAGE_DELAY_MS_MAX }
           : undefined,
       );
       // Each kind of operation is the last of some client, and a server may treat that differently.
@@ -180,10 +184,10 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
         workload.callAndWait(writer, { kind: 'put', key, value: base });
       }
       for (let i = 0; i < 40; i++) workload.appendAndWait(cluster.ids.c2, x);
-      const lastArrivalMs = cluster.nowMs + LATEST_MESSAGE_MS;
+      const lastArrivalMs = cluster.nowMs + MESSAGE_DELAY_MS_MAX;
       cluster.filter(undefined);
       for (const node of cluster.nodes) cluster.jumpClock(node, LONGEST_CLOCK_JUMP_MS);
-      cluster.run(Math.max(0, startMs + LATEST_MESSAGE_MS - 2000 - cluster.nowMs));
+      cluster.run(Math.max(0, startMs + MESSAGE_DELAY_MS_MAX - 2000 - cluster.nowMs));
       // A server that forgets idle clients may do so only as it applies entries, or at a snapshot.
       for (let i = 0; i < 55; i++) workload.putAndWait(writer, x);
       cluster.run(Math.max(0, lastArrivalMs - cluster.nowMs) + 200);

@@ -8,13 +8,13 @@ import { expectConverged, finish } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { LONG_RUN, LONG_SWARM, RANDOM_C, SCRIPTED } from '../checks/seeds.ts';
 import {
+  EDGE_CASE_STRINGS,
   isolateWithClients,
   isRequest,
   isSuccessReply,
-  ODD_TEXTS,
   readAndFinish,
   reboot,
-  rejoinStranded,
+  rejoinIsolatedLeader,
   slowClocks,
   transferLeadership,
   warmUpClients,
@@ -145,7 +145,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const { c1, c2 } = cluster.ids;
       workload.awaitLeader();
       for (const key of workload.keys) workload.appendAndWait(c1, key);
-      for (const text of ODD_TEXTS)
+      for (const text of EDGE_CASE_STRINGS)
         workload.callAndWait(c1, { kind: 'put', key: workload.keys[0] + text, value: text });
       overwrite(cluster, SNAPSHOT_EVERY + cluster.draw.int(0, SNAPSHOT_EVERY));
       powerFailure(cluster);
@@ -267,7 +267,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       workload.get(c3, x);
       workload.awaitLeader(others);
       overwrite(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
-      rejoinStranded(cluster, leader, stranded);
+      rejoinIsolatedLeader(cluster, leader, stranded);
       finish(cluster);
     },
   },

@@ -2,20 +2,20 @@
 
 import type { Connectivity, SimulatedClause } from 'faultlab';
 import { SERVER } from '../contract.ts';
+import { clientLoopsOf } from './client-loops.ts';
 import { leaseWorkload } from './lease-workload.ts';
 import {
   ACQUIRE_WITHIN_MS,
   ANSWER_WITHIN_MS,
-  AWAY_MS,
   HANDOVER_WITHIN_MS,
   LEASE_POLLS_PER_S_MAX,
+  OUTAGE_MS,
   POLLS_PER_S_MAX,
-  REQUESTS_WHILE_AWAY_MAX,
+  REQUESTS_IN_OUTAGE_MAX,
   SLOW_ANSWER_WITHIN_MS,
   TAKEOVER_MS,
   TURNS_MIN,
 } from './limits.ts';
-import { turnsOf } from './turns.ts';
 import type { KvServerCluster, KvServerContract } from './types.ts';
 import { kvWorkload } from './workload.ts';
 
@@ -71,7 +71,7 @@ export const callClauses: Clauses = [
   {
     id: 'flood',
     when: CALLS,
-    text: `While the server is away for ${AWAY_MS / 1000} s, a call sends at most ${REQUESTS_WHILE_AWAY_MAX} requests.`,
+    text: `While the server is away for ${OUTAGE_MS / 1000} s, a call sends at most ${REQUESTS_IN_OUTAGE_MAX} requests.`,
   },
 ];
 
@@ -86,7 +86,7 @@ export const lockClauses: Clauses = [
     id: 'lock-stuck',
     when: LOCK,
     text: `While all clients reach the server, a lock that is free and wanted has a holder within ${ACQUIRE_WITHIN_MS / 1000} s. On a calm network, it passes to a waiting client within ${HANDOVER_WITHIN_MS / 1000} s.`,
-    afterRecovery: (cluster) => turnsOf(cluster).expectLockTurnsEnd(),
+    afterRecovery: (cluster) => clientLoopsOf(cluster).expectLockTurnsEnd(),
   },
   {
     id: 'impatient',
@@ -117,8 +117,8 @@ export const leaseClauses: Clauses = [
     text: `The lease of a silent holder passes to a waiting client within its length + ${TAKEOVER_MS / 1000} s. On a calm network, a released one passes within ${ACQUIRE_WITHIN_MS / 1000} s.`,
     rules: ['lease-stuck', 'no-work'],
     whileFaulty: (cluster, connectivity) =>
-      turnsOf(cluster).expectLeaseTurnsEnd(connectedClients(cluster, connectivity)),
-    afterRecovery: (cluster) => turnsOf(cluster).expectLeaseTurnsEnd(cluster.clients),
+      clientLoopsOf(cluster).expectLeaseTurnsEnd(connectedClients(cluster, connectivity)),
+    afterRecovery: (cluster) => clientLoopsOf(cluster).expectLeaseTurnsEnd(cluster.clients),
   },
   {
     id: 'renewed',

@@ -1,7 +1,7 @@
 /** The clusters, faults and inputs that the contract allows, part by part. */
 
 import type { Envelope } from 'faultlab';
-import { CLOCK_JUMP_MS, LATE_MS } from './limits.ts';
+import { CLOCK_JUMP_MS, MESSAGE_DELAY_MS_MAX } from './limits.ts';
 
 /** One get or put. */
 export type CallInput = {
@@ -13,14 +13,14 @@ export type CallInput = {
   readonly hasCommonValue: boolean;
 };
 
-/** A client takes the lock so many times. */
+/** A client takes the lock `turns` times. */
 export type LockInput = {
   readonly turns: number;
   readonly holdMs: number;
   readonly restMs: number;
 };
 
-/** A client takes the lease, and writes and renews so many times. */
+/** A client takes the lease, and writes and renews `renewals` times. */
 export type LeaseInput = {
   readonly renewals: number;
   /** The pause before each renewal, in lengths of the lease. Beyond 1, the lease may be lost. */
@@ -31,7 +31,12 @@ export type LeaseInput = {
 
 const ROLES = { n: 'server', s: 'storage service', c: 'client' };
 const LONGEST_FAULT_MS = 10_000;
-const NETWORK_FAULTS = { partition: {}, oneWayCut: {}, loss: {}, delay: { maxMs: LATE_MS } };
+const NETWORK_FAULTS = {
+  partition: {},
+  oneWayCut: {},
+  loss: {},
+  delay: { maxMs: MESSAGE_DELAY_MS_MAX },
+};
 
 export const callEnvelope: Envelope<CallInput> = {
   sizes: [

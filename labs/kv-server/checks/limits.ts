@@ -1,12 +1,12 @@
-/** The numbers of the contract. */
+/** The time and rate limits of the contract. */
 
 /** A get or put ends within this time on a network that lets messages through. */
 export const ANSWER_WITHIN_MS = 3000;
 /** A call ends within this time on a network that takes half a second each way. */
 export const SLOW_ANSWER_WITHIN_MS = 10_000;
-/** While the server is away for `AWAY_MS`, a call sends at most so many requests. */
-export const REQUESTS_WHILE_AWAY_MAX = 50;
-export const AWAY_MS = 5000;
+/** The most requests that a call may send while the server is unreachable for `OUTAGE_MS`. */
+export const REQUESTS_IN_OUTAGE_MAX = 50;
+export const OUTAGE_MS = 5000;
 /** While the network delivers messages, a waiting client gets a free lock within this time. */
 export const ACQUIRE_WITHIN_MS = 4000;
 /** Without faults, a released lock passes to a waiting client within this time. */
@@ -17,7 +17,7 @@ export const TURNS_MIN = 5;
 /** The lease of a silent holder passes on within its length and this time. */
 export const TAKEOVER_MS = 2000;
 /** The maximum message delay. */
-export const LATE_MS = 3000;
+export const MESSAGE_DELAY_MS_MAX = 3000;
 /** Longer than any limit on attempts, and long enough to show a backoff without a bound. */
 export const VERY_LONG_MS = 400_000;
 export const LEASE_MS_MIN = 500;

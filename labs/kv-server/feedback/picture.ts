@@ -7,11 +7,11 @@ const VALUE_CHARS_MAX = 14;
 
 export const statePicture = (): StatePicture =>
   callsPicture({
-    formatCall: ({ method, args }) => `${method}(${args.map(formatShortly).join(', ')})`,
+    formatCall: ({ method, args }) => `${method}(${args.map(formatTruncated).join(', ')})`,
     formatResult,
   });
 
-function formatShortly(value: unknown): string {
+function formatTruncated(value: unknown): string {
   const text = formatValue(value);
   return text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX - 1)}…` : text;
 }
@@ -22,7 +22,7 @@ function formatResult(result: unknown): string {
   const { ok, value, version, error }: Record<string, unknown> = Object(result);
   if (ok === false && typeof error === 'string')
     return error === 'maybe' ? error : `${error} error`;
-  if (ok !== true) return formatShortly(result);
-  const what = value === undefined ? 'ok' : formatShortly(value);
-  return version === undefined ? what : `${what} v${formatShortly(version)}`;
+  if (ok !== true) return formatTruncated(result);
+  const what = value === undefined ? 'ok' : formatTruncated(value);
+  return version === undefined ? what : `${what} v${formatTruncated(version)}`;
 }

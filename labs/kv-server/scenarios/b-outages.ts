@@ -1,11 +1,11 @@
-/** Part B, continued: the server is away or slow, and clients race. */
+/** Part B, continued: the server is unreachable or slow, and clients race. */
 
 import { type Actions, clientsOf, type NodeId, planned, randomName, type Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import {
-  AWAY_MS,
-  REQUESTS_WHILE_AWAY_MAX,
+  OUTAGE_MS,
+  REQUESTS_IN_OUTAGE_MAX,
   SLOW_ANSWER_WITHIN_MS,
   VERY_LONG_MS,
 } from '../checks/limits.ts';
@@ -18,7 +18,7 @@ import { kvWorkload } from '../checks/workload.ts';
 import { SERVER } from '../contract.ts';
 
 /** The kind of the calls that wait, and whether the server then stays away for much longer. */
-const ABSENCES = [false, true].flatMap((isLong) =>
+const OUTAGE_CASES = [false, true].flatMap((isLong) =>
   (['get', 'put'] as const).map((kind) => ({ kind, isLong })),
 );
 
@@ -39,12 +39,12 @@ const faults = {
 } satisfies Actions;
 
 function expectNoFlood(cluster: KvServerCluster): void {
-  const { client, requests } = busiestClient(cluster, AWAY_MS);
-  cluster.expect(requests <= REQUESTS_WHILE_AWAY_MAX, {
+  const { client, requests } = busiestClient(cluster, OUTAGE_MS);
+  cluster.expect(requests <= REQUESTS_IN_OUTAGE_MAX, {
     kind: 'contract',
     ruleId: 'flood',
-    rule: `A call sends at most ${REQUESTS_WHILE_AWAY_MAX} requests while the server is away for ${AWAY_MS / 1000} s (handout, The contract)`,
-    evidence: `one call of ${client} sent ${requests} requests in the last ${AWAY_MS / 1000} s`,
+    rule: `A call sends at most ${REQUESTS_IN_OUTAGE_MAX} requests while the server is away for ${OUTAGE_MS / 1000} s (handout, The contract)`,
+    evidence: `one call of ${client} sent ${requests} requests in the last ${OUTAGE_MS / 1000} s`,
     lookAt: 'how long does a client wait before it tries again, and before the time after that?',
   });
 }
@@ -55,7 +55,7 @@ export const outages: readonly Scenario<KvServerContract>[] = [
     title: 'a server that is away for a long time is not flooded, and is found again',
     points: 2,
     nodes: { n: 1, c: 4 },
-    seeds: seedsFor(ABSENCES, 2),
+    seeds: seedsFor(OUTAGE_CASES, 2),
     lookAt: 'what does a client tell its caller when the server comes back?',
     run(cluster) {
       const { c1 } = cluster.ids;
@@ -64,12 +64,12 @@ export const outages: readonly Scenario<KvServerContract>[] = [
       workload.put(c1, key, 0);
       workload.settle();
       cluster.isolate(SERVER);
-      const { kind, isLong } = caseOf(cluster, ABSENCES);
+      const { kind, isLong } = caseOf(cluster, OUTAGE_CASES);
       for (const client of cluster.clients)
         workload.startOperation(client, kind, key, { versionOffset: 1 });
-      const awayMs = isLong ? VERY_LONG_MS : AWAY_MS;
-      for (let ms = 0; ms < awayMs; ms += AWAY_MS) expectNoFlood(cluster);
-      if (isLong) cluster.run(cluster.draw.int(0, AWAY_MS));
+      const outageMs = isLong ? VERY_LONG_MS : OUTAGE_MS;
+      for (let ms = 0; ms < outageMs; ms += OUTAGE_MS) expectNoFlood(cluster);
+      if (isLong) cluster.run(cluster.draw.int(0, OUTAGE_MS));
       cluster.heal();
       workload.settle();
       workload.expectPuts();

@@ -1,12 +1,12 @@
 /**
- * Part B, continued: much happens between two attempts of one put. A server that remembers its
- * replies, so that no client needs `maybe`, must not forget them too soon.
+ * Part B, continued: many operations, or a long time, between two attempts of one put. A server
+ * that remembers its replies, so that no client needs `maybe`, must not forget them too soon.
  */
 
 import { type NodeId, randomName, type Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
-import { LATE_MS, VERY_LONG_MS } from '../checks/limits.ts';
+import { MESSAGE_DELAY_MS_MAX, VERY_LONG_MS } from '../checks/limits.ts';
 import { SWARM } from '../checks/seeds.ts';
 import { isPut } from '../checks/single-faults.ts';
 import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
@@ -38,7 +38,7 @@ const lateAttempts = (putsBetween: number) => (cluster: KvServerCluster) => {
   const putAll = (client: NodeId, version: number) => {
     for (const key of keys) {
       workload.put(client, key, version);
-      workload.settle(2 * LATE_MS);
+      workload.settle(2 * MESSAGE_DELAY_MS_MAX);
     }
   };
   putAll(c2, 0);
@@ -48,13 +48,13 @@ const lateAttempts = (putsBetween: number) => (cluster: KvServerCluster) => {
     const key = message.args?.key;
     if (message.from !== c1 || !keys.includes(key) || delayed.has(key)) return undefined;
     delayed.add(key);
-    cluster.note(`the first request of ${c1} to put ${key} takes ${LATE_MS} ms`);
-    return LATE_MS;
+    cluster.note(`the first request of ${c1} to put ${key} takes ${MESSAGE_DELAY_MS_MAX} ms`);
+    return MESSAGE_DELAY_MS_MAX;
   });
   putAll(c1, 2);
-  putSeries(cluster, c1, putsBetween, LATE_MS / 2);
+  putSeries(cluster, c1, putsBetween, MESSAGE_DELAY_MS_MAX / 2);
   putAll(c2, 1);
-  cluster.run(LATE_MS);
+  cluster.run(MESSAGE_DELAY_MS_MAX);
 };
 
 /** A put happens. Its replies are lost, while other puts of the same client get theirs. */
@@ -90,7 +90,13 @@ function absentClient(cluster: KvServerCluster): void {
   cluster.heal();
 }
 
-const GAPS = [lateAttempts(0), lateAttempts(1), lateAttempts(150), overtakenPut, absentClient];
+const RETRY_CASES = [
+  lateAttempts(0),
+  lateAttempts(1),
+  lateAttempts(150),
+  overtakenPut,
+  absentClient,
+];
 
 export const retries: readonly Scenario<KvServerContract>[] = [
   {
@@ -98,11 +104,11 @@ export const retries: readonly Scenario<KvServerContract>[] = [
     title: 'the answer to a put is true, however much happens between its attempts',
     points: 2,
     nodes: { n: 1, c: 12 },
-    seeds: seedsFor(GAPS),
+    seeds: seedsFor(RETRY_CASES),
     lookAt: 'what does each attempt of this put find when it arrives?',
     run(cluster) {
       const workload = kvWorkload(cluster);
-      caseOf(cluster, GAPS)(cluster);
+      caseOf(cluster, RETRY_CASES)(cluster);
       workload.settle();
       workload.readAllKeys();
       workload.expectLinearizable();

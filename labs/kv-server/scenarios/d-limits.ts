@@ -60,7 +60,7 @@ function passLeaseOn(cluster: KvServerCluster): void {
   expectNextHolder(ACQUIRE_WITHIN_MS);
 }
 
-/** One put of the holder, or its reply, is lost or late. All other calls must work as ever. */
+/** One put of the holder, or its reply, is lost or late. All other calls must work normally. */
 function holdThroughOneFault(cluster: KvServerCluster): void {
   const { c1, c2 } = cluster.ids;
   const { call, kind, action } = caseOf(cluster, SINGLE_FAULTS);

@@ -3,6 +3,7 @@
 import { type Hunt, randomName, swarm } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
 import { callClauses, leaseClauses, lockClauses } from '../checks/clauses.ts';
+import { clientLoopsOf } from '../checks/client-loops.ts';
 import {
   type CallInput,
   callEnvelope,
@@ -15,7 +16,6 @@ import { CALL_HUNT } from '../checks/invariants.ts';
 import { leaseWorkload } from '../checks/lease-workload.ts';
 import { LEASE_MS_MIN } from '../checks/limits.ts';
 import { lockWorkload } from '../checks/lock-workload.ts';
-import { turnsOf } from '../checks/turns.ts';
 import type { KvServerContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
 
@@ -47,8 +47,8 @@ export const lockSwarm = {
     clauses: lockClauses,
     scale: { ...SCALE, operations: [3, 6, 12] },
     operate(cluster, input, draw) {
-      const client = turnsOf(cluster).pickIdle(draw);
-      if (client !== undefined) turnsOf(cluster).takeLock(client, input);
+      const client = clientLoopsOf(cluster).pickIdle(draw);
+      if (client !== undefined) clientLoopsOf(cluster).takeLock(client, input);
       return client;
     },
     targets: (cluster) => [lockWorkload(cluster).holder ?? []].flat(),
@@ -63,8 +63,8 @@ export const leaseSwarm = {
     scale: { ...SCALE, operations: [4, 10, 30] },
     prepare: (cluster) => void leaseWorkload(cluster, { leaseMs: caseOf(cluster, LEASES_MS) }),
     operate(cluster, input, draw) {
-      const client = turnsOf(cluster).pickIdle(draw);
-      if (client !== undefined) turnsOf(cluster).takeLease(client, input);
+      const client = clientLoopsOf(cluster).pickIdle(draw);
+      if (client !== undefined) clientLoopsOf(cluster).takeLease(client, input);
       return client;
     },
     targets: (cluster) => [leaseWorkload(cluster).holder ?? []].flat(),

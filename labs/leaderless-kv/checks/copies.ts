@@ -3,7 +3,7 @@
  * are read at the same instant, so that read repair cannot hide a difference.
  */
 import type { NodeId } from 'faultlab';
-import { SETTLE_MS, SPREAD_MS } from '../contract.ts';
+import { PROPAGATION_MS, SETTLE_MS } from '../contract.ts';
 import { describeCall, describeMiss, formatValues, type Get, type Put } from './history.ts';
 import { ownersOf } from './placement.ts';
 import { expectNotStored, ONLY_OWNERS, type Rule } from './tables.ts';
@@ -60,10 +60,10 @@ export function expectUpToDate(
 
 /** Waits for the puts of a key to reach all its owners. */
 export function expectReplicated(cluster: LeaderlessCluster, key: string): void {
-  cluster.run(SPREAD_MS);
+  cluster.run(PROPAGATION_MS);
   expectUpToDate(cluster, copiesOn(cluster, key, ownersOf(cluster, key)), {
     ruleId: 'not-spread',
-    rule: 'Without faults, all owners have a put 300 ms after its ok (contract, SPREAD_MS)',
+    rule: 'Without faults, all owners have a put 300 ms after its ok (contract, PROPAGATION_MS)',
   });
 }
 
@@ -79,7 +79,7 @@ export function expectRepaired(
   get: Get,
   { answering, before }: RepairedOwners,
 ): void {
-  cluster.run(SPREAD_MS);
+  cluster.run(PROPAGATION_MS);
   const history = workloadOf(cluster).historyOf(get.key);
   const dropped = before.flatMap(({ values }) => values).filter((v) => !get.values.includes(v));
   for (const copy of copiesOn(cluster, get.key, answering)) {
@@ -90,7 +90,7 @@ export function expectRepaired(
     cluster.fail({
       kind: 'liveness',
       ruleId: 'not-repaired',
-      rule: '300 ms after a get, the owners that it needed have what it returned (contract, SPREAD_MS)',
+      rule: '300 ms after a get, the owners that it needed have what it returned (contract, PROPAGATION_MS)',
       evidence: `${describeCall(get)} returned ${formatValues(get.values)}, and 300 ms later ${copy.node} ${missing === undefined ? 'still has' : 'lacks'} ${formatText(value)}: it returns ${formatValues(copy.values)}`,
       lookAt: 'which of the answers differ from the result, and is the own copy one of them?',
       ...history.illustrate([get, copy], history.putsOf([value])),

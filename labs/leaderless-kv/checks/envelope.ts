@@ -1,7 +1,7 @@
 /** The clusters, faults and calls under which a store must keep its contract. */
 import type { Envelope } from 'faultlab';
-import { AWAY_MS, type Level } from '../contract.ts';
-import { LATEST_MS } from './network.ts';
+import { type Level, OUTAGE_MS } from '../contract.ts';
+import { MESSAGE_DELAY_MS_MAX } from './network.ts';
 
 export type Operation = {
   /** `update` and `remove` read the key first, and pass the context of that get. */
@@ -24,11 +24,11 @@ export const envelope: Envelope<Operation> = {
     partition: {},
     oneWayCut: {},
     loss: {},
-    duplication: { maxMs: LATEST_MS },
-    delay: { maxMs: LATEST_MS },
+    duplication: { maxMs: MESSAGE_DELAY_MS_MAX },
+    delay: { maxMs: MESSAGE_DELAY_MS_MAX },
     slowDisk: { maxMs: 30 },
   },
-  longestFaultMs: AWAY_MS,
+  longestFaultMs: OUTAGE_MS,
   areFaultsBounded: true,
   inputs: {
     what: ['get', 'put', 'put', 'update', 'update', 'delete', 'remove', 'remove'],

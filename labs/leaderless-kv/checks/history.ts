@@ -5,7 +5,7 @@
  */
 import type { DescribedOperation, Failure, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { type Level, NEEDED, OWNERS } from '../contract.ts';
+import { type Level, OWNERS, REPLIES_NEEDED } from '../contract.ts';
 import { formatText } from './texts.ts';
 
 interface Invocation {
@@ -71,7 +71,7 @@ function quorumsIntersect(put: Put, get: Get): boolean {
   if (put.callAtMs < (get.wipedAtMs ?? 0)) return false;
   if (put.effectiveLevel === 'sloppy' || get.effectiveLevel === 'sloppy') return false;
   if (put.effectiveLevel === 'one' && get.effectiveLevel === 'one') return put.node === get.node;
-  return NEEDED[put.effectiveLevel] + NEEDED[get.effectiveLevel] > OWNERS;
+  return REPLIES_NEEDED[put.effectiveLevel] + REPLIES_NEEDED[get.effectiveLevel] > OWNERS;
 }
 
 /** A put that a get does not reflect. */

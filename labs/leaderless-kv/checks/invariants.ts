@@ -5,7 +5,7 @@
  */
 import type { Failure, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { NEEDED, OWNERS } from '../contract.ts';
+import { OWNERS, REPLIES_NEEDED } from '../contract.ts';
 import { aboutCall, type Call, describeCall, type Get } from './history.ts';
 
 type TimesMs = Readonly<Record<NodeId, number>>;
@@ -25,12 +25,12 @@ const participationOf = (run: Run) =>
     carriedClocks: new Map<CausalLink, TimesMs>(),
   }));
 
-export function recordDeparture(run: Run, carrier: CausalLink, from: NodeId): void {
+export function recordSend(run: Run, carrier: CausalLink, from: NodeId): void {
   const { clocks, carriedClocks } = participationOf(run);
   carriedClocks.set(carrier, { ...clocks.get(from), [from]: run.nowMs });
 }
 
-export function recordArrival(run: Run, carrier: CausalLink, to: NodeId): void {
+export function recordReceive(run: Run, carrier: CausalLink, to: NodeId): void {
   const { clocks, carriedClocks } = participationOf(run);
   const clock = clocks.get(to) ?? {};
   const carried = carriedClocks.get(carrier) ?? {};
@@ -45,8 +45,8 @@ export const trackParticipation: Invariant = {
     if (phase === 'begin') syncingClocks.set(node, { ...clocks.get(node), [node]: context.nowMs });
     else syncedClocks.set(node, syncingClocks.get(node) ?? {});
   },
-  onSend: (message, context) => recordDeparture(context, message, message.from),
-  onDeliver: (message, context) => recordArrival(context, message, message.to),
+  onSend: (message, context) => recordSend(context, message, message.from),
+  onDeliver: (message, context) => recordReceive(context, message, message.to),
 };
 
 /** Returns a violation if too few nodes took part in a call that has just succeeded. */
@@ -65,12 +65,12 @@ export function checkQuorum(
     call.effectiveLevel
   ];
   const participants = eligible.filter(tookPart);
-  if (participants.length >= NEEDED[call.effectiveLevel]) return undefined;
+  if (participants.length >= REPLIES_NEEDED[call.effectiveLevel]) return undefined;
   const participantsText =
     participants.length === 0 ? 'none of them' : `only ${participants.join(' and ')}`;
-  const callText = `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and got ok at ${formatSeconds(run.nowMs)}; it needs ${NEEDED[call.effectiveLevel]} of ${eligible.join(', ')}`;
+  const callText = `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and got ok at ${formatSeconds(run.nowMs)}; it needs ${REPLIES_NEEDED[call.effectiveLevel]} of ${eligible.join(', ')}`;
   const about = aboutCall(call);
-  if (call.level === 'sloppy' && preferenceList.filter(tookPart).length >= NEEDED.sloppy)
+  if (call.level === 'sloppy' && preferenceList.filter(tookPart).length >= REPLIES_NEEDED.sloppy)
     return {
       kind: 'safety',
       ruleId: 'stand-in-counted',

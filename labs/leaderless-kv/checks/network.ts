@@ -5,9 +5,9 @@ import { QUIET_BYTES_PER_SECOND } from '../contract.ts';
 /** The number of keys for which the contract limits traffic. */
 export const MANY_KEYS = 200;
 /** With this latency, a round trip and a write to the disk take just under 200 ms. */
-export const SLOWEST_TIMELY_MS = 92;
+export const HEALTHY_LATENCY_MS_MAX = 92;
 /** The maximum message delay. */
-export const LATEST_MS = 1000;
+export const MESSAGE_DELAY_MS_MAX = 1000;
 
 const METERED_MS = 10_000;
 

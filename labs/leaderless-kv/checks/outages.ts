@@ -1,8 +1,8 @@
-/** The ways in which nodes are away, each for as long as the contract allows. */
+/** Partitions, crashes or pauses nodes for as long as the contract allows. */
 import type { Cluster, NodeId } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { AWAY_MS } from '../contract.ts';
+import { OUTAGE_MS } from '../contract.ts';
 import { BOOT_MS } from './workload.ts';
 
 export const OUTAGE_KINDS = ['cut', 'crash', 'pause'] as const;
@@ -24,7 +24,7 @@ export function runOutage(
   else if (how === 'crash') crashAll(cluster, nodes);
   else for (const node of nodes) cluster.pause(node);
   meanwhile?.();
-  cluster.run(Math.max(0, sinceMs + AWAY_MS - BOOT_MS - cluster.nowMs));
+  cluster.run(Math.max(0, sinceMs + OUTAGE_MS - BOOT_MS - cluster.nowMs));
   if (how === 'cut') cluster.heal();
   else if (how === 'pause') for (const node of nodes) cluster.resume(node);
   else {

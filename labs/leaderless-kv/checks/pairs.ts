@@ -1,32 +1,35 @@
 /**
- * Sloppy calls on two nodes that reach only each other. There is a key for each two places that
- * they can have in a preference list, so each is in turn an owner, the first stand-in and the last.
+ * Sloppy calls on two nodes that reach only each other. There is a key for each pair of positions
+ * that they can have in a preference list, so each is in turn an owner, the first fallback node
+ * (stand-in) and the last.
  */
 import type { NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { FORGET_MS } from '../contract.ts';
+import { TOMBSTONE_GC_MS } from '../contract.ts';
 import { expectHandedOff, expectOnlyOnOwners, expectUpToDate } from './copies.ts';
 import type { Get } from './history.ts';
 import { newKeys, preferenceListOf, preferenceListsOf } from './placement.ts';
-import { withOddText } from './texts.ts';
+import { withSpecialChars } from './texts.ts';
 import type { LeaderlessCluster } from './types.ts';
 import { workloadOf } from './workload.ts';
 
 const CANDIDATE_KEYS = 200;
 
-function keysForAllPlaces(cluster: LeaderlessCluster, pair: readonly NodeId[]): string[] {
-  const keys = newKeys(cluster, CANDIDATE_KEYS).map((key, i) => (i % 2 ? withOddText(key) : key));
-  const places = preferenceListsOf(cluster, keys).map((list) =>
+function keysForAllPositions(cluster: LeaderlessCluster, pair: readonly NodeId[]): string[] {
+  const keys = newKeys(cluster, CANDIDATE_KEYS).map((key, i) =>
+    i % 2 ? withSpecialChars(key) : key,
+  );
+  const positions = preferenceListsOf(cluster, keys).map((list) =>
     pair.map((node) => list.indexOf(node)).join(),
   );
-  return keys.filter((_, i) => places.indexOf(places[i] ?? '') === i);
+  return keys.filter((_, i) => positions.indexOf(positions[i] ?? '') === i);
 }
 
 /** One node replaces an old value, and the other replaces or deletes the result. */
 export function writeAsPair(cluster: LeaderlessCluster, { endsWithDelete = false } = {}): void {
   const workload = workloadOf(cluster);
   const [first, second] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId];
-  const keys = keysForAllPlaces(cluster, [first, second]);
+  const keys = keysForAllPositions(cluster, [first, second]);
   const putOn = (node: NodeId, gets: readonly Get[], isDelete = false) =>
     workload.expectSuccess(
       gets.map((basedOn) => workload.beginPut(node, basedOn.key, 'sloppy', { basedOn, isDelete })),
@@ -43,7 +46,7 @@ export function writeAsPair(cluster: LeaderlessCluster, { endsWithDelete = false
 
   workload.populate(keys);
   // The age of a hint must not be that of a value or a clock that it holds.
-  cluster.run(FORGET_MS);
+  cluster.run(TOMBSTONE_GC_MS);
   const oldGets = workload.expectSuccess(
     keys.map((key) => workload.beginGet(preferenceListOf(cluster, key)[0], key, 'all')),
   );

@@ -1,10 +1,17 @@
 /**
- * Checks that provoke what a clause promises, after or during any faults of the swarm. Each first
- * works out whether the promise applies.
+ * Probes that test one clause each, during or after the faults of the swarm. Each first checks the
+ * clause's precondition.
  */
 import type { Connectivity, NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { ANSWER_MS, FORGET_MS, type Level, NEEDED, SETTLE_MS, SPREAD_MS } from '../contract.ts';
+import {
+  ANSWER_MS,
+  type Level,
+  PROPAGATION_MS,
+  REPLIES_NEEDED,
+  SETTLE_MS,
+  TOMBSTONE_GC_MS,
+} from '../contract.ts';
 import {
   copiesOn,
   expectAgreement,
@@ -17,14 +24,15 @@ import { expectNotStored, FORGOTTEN } from './tables.ts';
 import type { LeaderlessCluster } from './types.ts';
 import { workloadOf } from './workload.ts';
 
-/** The parts that a store is taken to have, besides part B. */
-export interface Scope {
+/** The features that a store is assumed to have, beyond part B. */
+export interface Features {
   readonly hasHandoff?: boolean;
   readonly hasAntiEntropy?: boolean;
   readonly hasDeletes?: boolean;
 }
 
-export const scopeOf = (cluster: LeaderlessCluster) => cluster.state<Scope>('scope', () => ({}));
+export const featuresOf = (cluster: LeaderlessCluster) =>
+  cluster.state<Features>('scope', () => ({}));
 
 /** A get repairs what the later checks look for, so only this share of the keys is read early. */
 const EARLY_READ_CHANCE = 0.3;
@@ -38,7 +46,7 @@ const earlyReadKeysOf = (cluster: LeaderlessCluster) =>
     .slice(0, EARLY_READS_MAX);
 
 const levelsOf = (cluster: LeaderlessCluster): Level[] =>
-  scopeOf(cluster).hasHandoff ? ['one', 'quorum', 'all', 'sloppy'] : ['one', 'quorum', 'all'];
+  featuresOf(cluster).hasHandoff ? ['one', 'quorum', 'all', 'sloppy'] : ['one', 'quorum', 'all'];
 
 export const fullConnectivity = ({ nodes }: LeaderlessCluster): Connectivity => ({
   running: nodes,
@@ -60,7 +68,7 @@ export function probeAvailability(cluster: LeaderlessCluster, connectivity: Conn
   const canSucceed = (node: NodeId, level: Level) => {
     const eligible = level === 'sloppy' ? cluster.nodes : owners;
     const reached = eligible.filter((other) => connectivity.areConnected(node, other));
-    return eligible.includes(node) && reached.length >= NEEDED[level];
+    return eligible.includes(node) && reached.length >= REPLIES_NEEDED[level];
   };
   workload.expectSuccess(
     connectivity.running.flatMap((node) =>
@@ -77,7 +85,10 @@ export function probeAvailability(cluster: LeaderlessCluster, connectivity: Conn
 /** Reads keys where it is certain which owners answer: all three, or two without the third. */
 export function probeReadRepair(cluster: LeaderlessCluster, connectivity: Connectivity): void {
   for (const key of earlyReadKeysOf(cluster)) {
-    if (connectivity.running.length === 0 || connectivity.remainingMs() < ANSWER_MS + SPREAD_MS)
+    if (
+      connectivity.running.length === 0 ||
+      connectivity.remainingMs() < ANSWER_MS + PROPAGATION_MS
+    )
       return;
     const owners = ownersOf(cluster, key);
     const reader = cluster.draw.pick(owners);
@@ -85,7 +96,7 @@ export function probeReadRepair(cluster: LeaderlessCluster, connectivity: Connec
     const canOthersAnswer = without(owners, ...answering).some((other) =>
       answering.some((owner) => connectivity.areConnected(owner, other)),
     );
-    if (answering.length < NEEDED.quorum || canOthersAnswer) continue;
+    if (answering.length < REPLIES_NEEDED.quorum || canOthersAnswer) continue;
     const before = copiesOn(cluster, key, answering);
     const get = workloadOf(cluster).get(reader, key, answering.length === 3 ? 'all' : 'quorum');
     expectRepaired(cluster, get, { answering, before });
@@ -96,7 +107,7 @@ export function probeReadRepair(cluster: LeaderlessCluster, connectivity: Connec
 export function probeConvergence(cluster: LeaderlessCluster): void {
   awaitSettled(cluster);
   expectAgreement(cluster);
-  if (scopeOf(cluster).hasDeletes || cluster.draw.chance(0.5)) return;
+  if (featuresOf(cluster).hasDeletes || cluster.draw.chance(0.5)) return;
   const node = cluster.draw.pick(cluster.nodes);
   const workload = workloadOf(cluster);
   cluster.isolate(node);
@@ -122,7 +133,7 @@ export function probeTombstoneCollection(cluster: LeaderlessCluster): void {
     workload.put(node, key, 'all', { basedOn, isDelete: true });
     return true;
   });
-  cluster.run(FORGET_MS);
+  cluster.run(TOMBSTONE_GC_MS);
   expectNotStored(cluster, cluster.nodes, deleted, FORGOTTEN);
 }
 

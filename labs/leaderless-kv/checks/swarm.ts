@@ -1,11 +1,11 @@
-/** The swarm of each part: it makes the calls that the part knows, and checks its clauses. */
+/** The swarm of each part: it makes the calls that the part supports, and checks its clauses. */
 import { type Draw, type NodeId, swarm } from 'faultlab';
 import { OWNERS } from '../contract.ts';
 import { type ClauseId, clauses } from './clauses.ts';
 import { envelope, type Operation } from './envelope.ts';
 import { isRunning, newKeys, preferenceListOf } from './placement.ts';
-import { type Scope, scopeOf } from './probes.ts';
-import { withOddText } from './texts.ts';
+import { type Features, featuresOf } from './probes.ts';
+import { withSpecialChars } from './texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from './types.ts';
 import { workloadOf } from './workload.ts';
 
@@ -29,7 +29,7 @@ const keysOf = (cluster: LeaderlessCluster) =>
     return {
       hot: [hot],
       longer: [`${hot}0`],
-      odd: [withOddText(odd)],
+      odd: [withSpecialChars(odd)],
       builtIn: ['constructor'],
       any: cold,
     };
@@ -48,7 +48,7 @@ function operate(cluster: LeaderlessCluster, operation: Operation, draw: Draw): 
   const workload = workloadOf(cluster);
   const options = {
     isDelete: what === 'delete' || what === 'remove',
-    ...(operation.key === 'odd' && { textOf: withOddText }),
+    ...(operation.key === 'odd' && { textOf: withSpecialChars }),
   };
   if (what === 'get') workload.beginGet(node, key, level);
   else if (what === 'update' || what === 'remove') workload.beginUpdate(node, key, level, options);
@@ -65,16 +65,16 @@ function groupsOf(cluster: LeaderlessCluster): NodeId[][] {
   if (!isAnyRunning(cluster)) return [];
   const [key = ''] = keysOf(cluster).hot;
   const list = preferenceListOf(cluster, key);
-  const [a, b, c, ...standIns] = list;
-  return [[a, b, c], standIns, [a, b], [c, ...standIns.slice(0, 1)], [a, ...standIns]];
+  const [a, b, c, ...fallbacks] = list;
+  return [[a, b, c], fallbacks, [a, b], [c, ...fallbacks.slice(0, 1)], [a, ...fallbacks]];
 }
 
-export function swarmFor(scope: Scope) {
+export function swarmFor(features: Features) {
   const { inputs } = envelope;
   const skipped = new Set<string>([
-    ...(scope.hasHandoff ? [] : ['sloppy', 'handoff', 'only-owners']),
-    ...(scope.hasAntiEntropy ? [] : ['convergence']),
-    ...(scope.hasDeletes ? [] : ['delete', 'remove', 'forgetting']),
+    ...(features.hasHandoff ? [] : ['sloppy', 'handoff', 'only-owners']),
+    ...(features.hasAntiEntropy ? [] : ['convergence']),
+    ...(features.hasDeletes ? [] : ['delete', 'remove', 'forgetting']),
   ]);
   const applies = (name: string) => !skipped.has(name);
   return swarm<LeaderlessContract, Operation>({
@@ -84,7 +84,7 @@ export function swarmFor(scope: Scope) {
     },
     clauses: CHECK_ORDER.filter(applies).flatMap((id) => clauses.filter((each) => each.id === id)),
     prepare(cluster) {
-      Object.assign(scopeOf(cluster), scope);
+      Object.assign(featuresOf(cluster), features);
       // Keys are drawn before anything else, so that they stay the same when a plan is shrunk.
       keysOf(cluster);
     },

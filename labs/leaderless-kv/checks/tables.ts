@@ -1,7 +1,7 @@
 /**
  * Checks of what a node keeps in its tables. They read the log that the given `storage.ts` has
  * written to the simulated disk, so the submission has no say in the answer. A search for text
- * names the guilty row. A count of bytes also finds rows that are encoded.
+ * names the offending row. A count of bytes also finds rows that are encoded.
  */
 import type { Cluster, Failure, NodeId } from 'faultlab';
 import { formatText, occursIn } from './texts.ts';
@@ -15,7 +15,7 @@ export const ONLY_OWNERS: Rule = {
 
 export const FORGOTTEN: Rule = {
   ruleId: 'not-forgotten',
-  rule: '60 s after all owners have its delete, no node stores a key (contract, FORGET_MS)',
+  rule: '60 s after all owners have its delete, no node stores a key (contract, TOMBSTONE_GC_MS)',
 };
 
 const LOG_FILE = 'tables';

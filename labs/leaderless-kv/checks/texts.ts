@@ -1,6 +1,7 @@
 /**
- * The texts of keys and values. Most are only a tag, such as `cart3630` or `jam-4`. Odd and long
- * ones begin with a tag, by which they are found in rows and named in evidence.
+ * Generates and recognises the strings used as keys and values. Most are only a tag, such as
+ * `cart3630` or `jam-4`. Those with special characters or padding begin with a tag, by which they
+ * are found in rows and named in evidence.
  */
 import type { Draw } from 'faultlab';
 
@@ -8,10 +9,10 @@ const TAG = /^(cart|[a-z]+-)\d+\b/;
 const LETTERS = [...'bcdfghjklmnpqstvwxz'];
 
 /** Keys at the start, in the middle and at the end of the range of the given `hash`. */
-export const EXTREME_KEYS = ['cart2gvbggf', 'cartf4och87', 'cartiwhfwpo'];
+export const HASH_BOUNDARY_KEYS = ['cart2gvbggf', 'cartf4och87', 'cartiwhfwpo'];
 
 /** Appends every character that a store might use as a separator or forget to escape. */
-export const withOddText = (tag: string) => `${tag} a:b/c|d,e;f#g@h.i=J_"k"\\\t\n\0é🛒 `;
+export const withSpecialChars = (tag: string) => `${tag} a:b/c|d,e;f#g@h.i=J_"k"\\\t\n\0é🛒 `;
 
 /** Returns a function that pads a tag with random letters, which no encoding shortens much. */
 export const paddedTo = (length: number, draw: Draw) => (tag: string) =>

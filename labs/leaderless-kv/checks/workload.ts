@@ -5,7 +5,7 @@ import { expectResolved } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { ANSWER_MS, type Level } from '../contract.ts';
 import { aboutCall, type Call, describeCall, type Get, KeyHistory, type Put } from './history.ts';
-import { checkQuorum, recordArrival, recordDeparture } from './invariants.ts';
+import { checkQuorum, recordReceive, recordSend } from './invariants.ts';
 import { isRunning, preferenceListOf } from './placement.ts';
 import { SCRIPTED } from './seeds.ts';
 import type { LeaderlessCluster } from './types.ts';
@@ -90,7 +90,7 @@ export class Workload {
       value,
       basedOn?.values ?? [],
     );
-    if (basedOn !== undefined) recordArrival(this.#cluster, basedOn, node);
+    if (basedOn !== undefined) recordReceive(this.#cluster, basedOn, node);
     this.#request(put, [key, value, basedOn?.context ?? '', level]);
     return put;
   }
@@ -154,7 +154,7 @@ export class Workload {
       if (failure) cluster.fail(failure);
       if (call.kind === 'get') {
         history.gets.push(call);
-        recordDeparture(cluster, call, call.node);
+        recordSend(cluster, call, call.node);
       }
       onSuccess?.();
     });

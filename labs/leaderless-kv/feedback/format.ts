@@ -38,6 +38,9 @@ function formatNumber(value: number, epochMs: number): string {
   return isTime ? `${((value - Math.floor(epochMs)) / 1000).toFixed(3)}s` : String(value);
 }
 
-/** Only odd or padded keys and values are shortened. Any other string may hold a dot. */
+/**
+ * Only keys and values with special characters or padding are shortened. Any other string may hold
+ * a dot.
+ */
 const formatString = (text: string) =>
   text === '' || text.startsWith(`${tagOf(text)} `) ? formatText(text) : text;

@@ -4,12 +4,12 @@ import type { NodeId, Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { newKeys, preferenceListsOf } from '../checks/placement.ts';
 import { BALANCE, LONG_RUN } from '../checks/seeds.ts';
-import { EXTREME_KEYS, formatText, withOddText } from '../checks/texts.ts';
+import { formatText, HASH_BOUNDARY_KEYS, withSpecialChars } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { OWNERS } from '../contract.ts';
 
 const KEYS = 1000;
-const ODD_KEYS = [...EXTREME_KEYS, '', 'constructor', withOddText('cart1')];
+const EDGE_CASE_KEYS = [...HASH_BOUNDARY_KEYS, '', 'constructor', withSpecialChars('cart1')];
 const common = { nodes: 3, points: 3, seeds: LONG_RUN };
 
 /** Draws node names of which one is a prefix of the others, like `n1` and `n12`. */
@@ -68,7 +68,7 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
     title: 'the list of a key has every node once, and is the same for all who compute it',
     lookAt: 'what does a place on the ring depend on, and can two nodes get the same one?',
     run(cluster) {
-      const keys = [...newKeys(cluster, KEYS), ...ODD_KEYS];
+      const keys = [...newKeys(cluster, KEYS), ...EDGE_CASE_KEYS];
       for (const size of [1, 4, 2, 12]) {
         const nodes = drawNodes(cluster, size);
         const lists = preferenceListsOf(cluster, keys, nodes);

@@ -1,18 +1,21 @@
-/** Part B at the limits of the contract: late messages, long absences, odd texts, long histories. */
+/**
+ * Part B at the limits of the contract: late messages, long outages, edge-case strings, long
+ * histories.
+ */
 
 import type { Scenario } from 'faultlab';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { expectShortContext } from '../checks/contexts.ts';
 import { copiesOn, expectReplicated } from '../checks/copies.ts';
-import { fixedLatency, LATEST_MS, SLOWEST_TIMELY_MS } from '../checks/network.ts';
+import { fixedLatency, HEALTHY_LATENCY_MS_MAX, MESSAGE_DELAY_MS_MAX } from '../checks/network.ts';
 import { OUTAGE_KINDS, runOutage } from '../checks/outages.ts';
 import { newKey, ownersOf } from '../checks/placement.ts';
 import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
-import { paddedTo, withOddText } from '../checks/texts.ts';
+import { paddedTo, withSpecialChars } from '../checks/texts.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
-import { AWAY_MS, FORGET_MS, SETTLE_MS } from '../contract.ts';
+import { OUTAGE_MS, SETTLE_MS, TOMBSTONE_GC_MS } from '../contract.ts';
 
 /** More siblings and more incarnations than a store is likely to cap. */
 const MANY_SIBLINGS = 110;
@@ -32,7 +35,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         workload.beginGet(a, key, level),
         workload.beginPut(a, key, level),
       ];
-      for (const lateMs of [50, 150, 300, 600, LATEST_MS]) {
+      for (const lateMs of [50, 150, 300, 600, MESSAGE_DELAY_MS_MAX]) {
         cluster.note(`${c} is silent; ${b} gets all messages twice, and is ${lateMs} ms late`);
         cluster.filter(({ from, to }) => {
           if (from === c || to === c) return 'drop';
@@ -43,7 +46,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         cluster.filter(({ to }) => (to === a ? lateMs : undefined));
         const earlier = getAndPut('quorum');
         cluster.run(25);
-        if (lateMs === 300 || lateMs === LATEST_MS) {
+        if (lateMs === 300 || lateMs === MESSAGE_DELAY_MS_MAX) {
           cluster.crash(a);
           cluster.restart(a);
           cluster.run(BOOT_MS);
@@ -56,7 +59,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         cluster.run(SETTLE_MS);
       }
       cluster.note('every message is a second late');
-      cluster.filter(() => LATEST_MS);
+      cluster.filter(() => MESSAGE_DELAY_MS_MAX);
       workload.awaitAll([...getAndPut('quorum'), ...getAndPut('all')]);
     }),
     seeds: LONG_RUN,
@@ -79,7 +82,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         );
       for (const how of OUTAGE_KINDS) {
         runOutage(cluster, { how, nodes: [b, c] }, () => {
-          const endMs = cluster.nowMs + AWAY_MS - 400;
+          const endMs = cluster.nowMs + OUTAGE_MS - 400;
           while (cluster.nowMs < endMs) {
             workload.beginGet(a, key, 'all');
             workload.beginPut(a, key, 'quorum', { basedOn: workload.get(a, key, 'one') });
@@ -89,7 +92,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         callAllOwners('all');
         cluster.run(SETTLE_MS);
       }
-      cluster.network(fixedLatency(SLOWEST_TIMELY_MS));
+      cluster.network(fixedLatency(HEALTHY_LATENCY_MS_MAX));
       for (const level of ['quorum', 'all'] as const) callAllOwners(level);
     }),
     seeds: LONG_RUN,
@@ -105,11 +108,11 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       const long = paddedTo(5000, cluster.draw);
       const cases = [
         { key, textOf: () => '' },
-        { key: `${key}0`, textOf: withOddText },
+        { key: `${key}0`, textOf: withSpecialChars },
         { key: key.toUpperCase(), textOf: long },
-        { key: newKey(cluster, withOddText).key, textOf: withOddText },
-        { key: newKey(cluster, long).key, textOf: withOddText },
-        { key: 'constructor', textOf: withOddText },
+        { key: newKey(cluster, withSpecialChars).key, textOf: withSpecialChars },
+        { key: newKey(cluster, long).key, textOf: withSpecialChars },
+        { key: 'constructor', textOf: withSpecialChars },
       ].map((each) => ({ ...each, owners: cluster.draw.shuffle(ownersOf(cluster, each.key)) }));
       for (const { key, textOf, owners } of cases)
         for (const node of owners.slice(0, 1)) workload.update(node, key, 'all', { textOf });
@@ -138,7 +141,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       for (let i = 0; i < MANY_SIBLINGS; i++) workload.put(i % 10 === 0 ? b : a, key, 'all');
       expectShortContext(cluster, workload.get(c, key, 'all'));
       powerFailure(cluster);
-      cluster.run(2 * FORGET_MS);
+      cluster.run(2 * TOMBSTONE_GC_MS);
       workload.put(a, key, 'all', { basedOn: oldGet });
       copiesOn(cluster, key, owners);
       for (const node of owners) workload.update(node, key, 'all');

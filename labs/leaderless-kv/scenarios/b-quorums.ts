@@ -10,7 +10,7 @@ import { fixedLatency } from '../checks/network.ts';
 import { newKey } from '../checks/placement.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario } from '../checks/workload.ts';
-import { SPREAD_MS } from '../contract.ts';
+import { PROPAGATION_MS } from '../contract.ts';
 import { quorumLimits } from './b-limits.ts';
 
 const STRICT_LEVELS = ['one', 'all', 'quorum'] as const;
@@ -155,14 +155,14 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
         workload.get(b, key, 'all');
       }
       // The coordinator's own disk is the last to receive this put.
-      cluster.run(SPREAD_MS);
+      cluster.run(PROPAGATION_MS);
       workload.beginPut(b, key, 'quorum');
       cluster.run(11);
       losePower();
       workload.put(b, key, 'all');
       copiesOn(cluster, key, owners);
       // Gets may see this put, which no disk has yet. Their contexts must not cover the next one.
-      cluster.run(SPREAD_MS);
+      cluster.run(PROPAGATION_MS);
       workload.beginPut(b, key, 'one');
       const gets = [workload.beginGet(b, key, 'one'), workload.beginGet(a, key, 'all')];
       cluster.run(11);

@@ -20,7 +20,7 @@ import { expectSpaceFreed, pollUntil, stores, tableBytesOn } from '../checks/tab
 import { paddedTo } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, type Workload } from '../checks/workload.ts';
-import { ANSWER_MS, AWAY_MS, SETTLE_MS } from '../contract.ts';
+import { ANSWER_MS, OUTAGE_MS, SETTLE_MS } from '../contract.ts';
 import { handoffLimits } from './c-limits.ts';
 
 const common = { nodes: 5, points: 2 };
@@ -191,13 +191,13 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       crashAll(cluster, others);
       restartAll(cluster, others);
       // The link is one-way: the stand-ins hear the owners, but cannot reach them.
-      cluster.mend(owners, others);
-      cluster.run(BOOT_MS + AWAY_MS - cluster.nowMs);
+      cluster.healLink(owners, others);
+      cluster.run(BOOT_MS + OUTAGE_MS - cluster.nowMs);
       cluster.heal();
       expectHandedOff(cluster);
 
       const [d, e] = others;
-      const endMs = cluster.nowMs + AWAY_MS - 3 * BOOT_MS;
+      const endMs = cluster.nowMs + OUTAGE_MS - 3 * BOOT_MS;
       cluster.partition(owners, others);
       const { value } = workload.put(d, key, 'sloppy');
       cluster.crash(e);

@@ -3,7 +3,7 @@
 import type { Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { expectHandedOff, expectOnlyOnOwners } from '../checks/copies.ts';
-import { LATEST_MS, SLOWEST_TIMELY_MS, setLinkLatency } from '../checks/network.ts';
+import { HEALTHY_LATENCY_MS_MAX, MESSAGE_DELAY_MS_MAX, setLinkLatency } from '../checks/network.ts';
 import { runOutage } from '../checks/outages.ts';
 import { writeAsPair } from '../checks/pairs.ts';
 import { newKey, newKeysOf, preferenceListOf } from '../checks/placement.ts';
@@ -36,7 +36,7 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
           workload.beginPut(node, key, 'sloppy'),
         ]);
       cluster.note(`only ${a} can be heard, and it is late`);
-      for (const lateMs of [400, LATEST_MS]) {
+      for (const lateMs of [400, MESSAGE_DELAY_MS_MAX]) {
         cluster.filter(({ from, to }) => (from === a ? lateMs : to === a ? 'duplicate' : 'drop'));
         workload.awaitAll(callEverywhere());
       }
@@ -44,7 +44,7 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
       cluster.note('the owners are back, but slower than the stand-ins');
       for (const owner of owners)
         for (const node of without(cluster.nodes, owner))
-          setLinkLatency(cluster, owner, node, SLOWEST_TIMELY_MS);
+          setLinkLatency(cluster, owner, node, HEALTHY_LATENCY_MS_MAX);
       workload.areOwnersReachable = true;
       for (const node of [others[0], a]) workload.update(node, key, 'sloppy');
     }),

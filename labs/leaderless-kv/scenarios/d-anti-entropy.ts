@@ -13,7 +13,7 @@ import { runOutage } from '../checks/outages.ts';
 import { newKey, newKeys, newKeysOf, ownersOf, preferenceListOf } from '../checks/placement.ts';
 import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
-import { EXTREME_KEYS, paddedTo, withOddText } from '../checks/texts.ts';
+import { HASH_BOUNDARY_KEYS, paddedTo, withSpecialChars } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
 import { SETTLE_MS } from '../contract.ts';
@@ -98,7 +98,8 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
       workload.put(a, key, 'one');
       cluster.heal();
       expectConverged(cluster);
-      // The counts that came back from the other owners are safe to go on from, or not used.
+      // Counters recovered from the other owners must either be safe to continue from, or be
+      // ignored.
       workload.put(a, key, 'all');
       workload.update(a, key, 'all');
       expectAgreement(cluster, [key]);
@@ -184,13 +185,15 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     lookAt: 'what is left of a comparison that failed, and does a dead peer hold up the others?',
     ...scriptedScenario((cluster, workload) => {
       const gone = cluster.nodes.toSorted()[cluster.seed % cluster.nodes.length] ?? cluster.ids.n1;
-      const keys = newKeys(cluster, 40).map((key, i) => (i % 4 === 0 ? withOddText(key) : key));
+      const keys = newKeys(cluster, 40).map((key, i) =>
+        i % 4 === 0 ? withSpecialChars(key) : key,
+      );
       workload.populate(keys.slice(20));
       // A store that compares more rarely while nothing differs has slowed down by now.
       cluster.run(cluster.draw.int(20_000, 40_000));
       runOutage(cluster, { how: 'cut', nodes: cluster.nodes }, () => {
         cluster.crash(gone);
-        for (const key of [...keys, ...EXTREME_KEYS, 'constructor']) {
+        for (const key of [...keys, ...HASH_BOUNDARY_KEYS, 'constructor']) {
           const writers = cluster.draw.shuffle(without(ownersOf(cluster, key), gone));
           for (const node of writers.slice(0, cluster.draw.int(1, 2)))
             if (cluster.draw.chance(0.5)) workload.beginUpdate(node, key, 'one');

@@ -19,21 +19,22 @@ import { swarmFor } from '../checks/swarm.ts';
 import { expectNotStored, FORGOTTEN, pollUntil, stores } from '../checks/tables.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario } from '../checks/workload.ts';
-import { ANSWER_MS, AWAY_MS, FORGET_MS, SETTLE_MS, SPREAD_MS } from '../contract.ts';
+import { ANSWER_MS, OUTAGE_MS, PROPAGATION_MS, SETTLE_MS, TOMBSTONE_GC_MS } from '../contract.ts';
 import { garbageCollection } from './e-garbage-collection.ts';
 
 const DELETE = { isDelete: true };
 
 /** Returns as soon as the tombstones of these keys are gone, when old hints are still young. */
-function awaitForgotten(
+function awaitTombstoneCollection(
   cluster: LeaderlessCluster,
   owners: readonly NodeId[],
   keys: readonly string[],
 ): void {
   const isStored = () => owners.some((node) => keys.some((key) => stores(cluster, node, key)));
-  // Rows that are encoded do not show when they go.
-  if (isStored()) pollUntil(cluster, () => !isStored(), { everyMs: 250, withinMs: FORGET_MS });
-  else cluster.run(FORGET_MS);
+  // The removal of an encoded row cannot be observed.
+  if (isStored())
+    pollUntil(cluster, () => !isStored(), { everyMs: 250, withinMs: TOMBSTONE_GC_MS });
+  else cluster.run(TOMBSTONE_GC_MS);
   expectNotStored(cluster, owners, keys, FORGOTTEN);
   cluster.note(`the owners have forgotten ${keys.join(', ')}`);
 }
@@ -83,20 +84,20 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       const allKeys = rounds.flatMap(({ keys }) => keys);
       workload.populate(allKeys);
       // Let the values age, so that the age of a tombstone differs from that of its value.
-      cluster.run(FORGET_MS + cluster.draw.int(0, SETTLE_MS));
+      cluster.run(TOMBSTONE_GC_MS + cluster.draw.int(0, SETTLE_MS));
       for (const { how, keys } of rounds) {
-        const [missed = '', lonely = ''] = keys;
+        const [missed = '', deletedInMinority = ''] = keys;
         runOutage(cluster, { how, nodes: [c] }, () => {
           workload.update(a, missed, 'quorum', DELETE);
           cluster.note(`${missed} is deleted`);
           if (how !== 'cut') return;
-          workload.update(c, lonely, 'one', DELETE);
+          workload.update(c, deletedInMinority, 'one', DELETE);
           crashAll(cluster, [a, b]);
           restartAll(cluster, [a, b]);
         });
         expectConverged(cluster);
       }
-      cluster.run(FORGET_MS);
+      cluster.run(TOMBSTONE_GC_MS);
       const deleted = allKeys.filter((key) => workload.get(c, key, 'one').values.length === 0);
       expectNotStored(cluster, cluster.nodes, deleted, FORGOTTEN);
       for (const key of allKeys) workload.get(c, key, 'all');
@@ -119,7 +120,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
         return basedOn;
       });
       cluster.note(`${key} and ${other} are deleted, and a minute passes`);
-      cluster.run(FORGET_MS);
+      cluster.run(TOMBSTONE_GC_MS);
       expectNotStored(cluster, owners, [key, other], FORGOTTEN);
       workload.put(a, key, 'all');
       workload.put(b, key, 'all', { basedOn: oldGets[0] });
@@ -155,32 +156,32 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       // A get gives the stand-ins their last chance to copy a value that was deleted long before.
       const [stale = key] = newKeysOf(cluster, owners, 1);
       workload.put(a, stale, 'all');
-      const endMs = cluster.nowMs + AWAY_MS;
+      const endMs = cluster.nowMs + OUTAGE_MS;
       cluster.partition([a, ...others], without(owners, a));
       workload.update(b, stale, 'quorum', DELETE);
-      cluster.run(endMs - ANSWER_MS - SPREAD_MS - cluster.nowMs);
+      cluster.run(endMs - ANSWER_MS - PROPAGATION_MS - cluster.nowMs);
       workload.expectSuccess([a, d].map((node) => workload.beginGet(node, stale, 'sloppy')));
-      cluster.run(SPREAD_MS);
+      cluster.run(PROPAGATION_MS);
       crashAll(cluster, others);
       cluster.heal();
       expectConverged(cluster);
-      awaitForgotten(cluster, owners, [stale]);
+      awaitTombstoneCollection(cluster, owners, [stale]);
       restartAll(cluster, others);
       expectConverged(cluster);
 
-      const [viaStandIn = key, reused = key] = newKeysOf(cluster, owners, 2);
-      const keys = [...new Set([key, viaStandIn, reused])];
+      const [viaFallback = key, reused = key] = newKeysOf(cluster, owners, 2);
+      const keys = [...new Set([key, viaFallback, reused])];
       cluster.partition([a, ...others]);
       workload.expectSuccess(
         keys.map((each) => workload.beginPut(each === key ? a : d, each, 'sloppy')),
       );
-      cluster.run(SPREAD_MS);
+      cluster.run(PROPAGATION_MS);
       const onOwner = keys.filter((each) => workload.get(a, each, 'one').values.length > 0);
       crashAll(cluster, others);
       cluster.heal();
       for (const each of onOwner) workload.update(a, each, 'all', DELETE);
       cluster.note(`${onOwner.join(', ')}: deleted`);
-      awaitForgotten(cluster, owners, onOwner);
+      awaitTombstoneCollection(cluster, owners, onOwner);
       restartAll(cluster, others);
       cluster.run(BOOT_MS);
       cluster.note(`${d} is called for ${reused} at once`);
@@ -189,7 +190,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       workload.put(d, reused, 'sloppy');
       cluster.run(SETTLE_MS);
       for (const each of keys) copiesOn(cluster, each, owners);
-      cluster.run(FORGET_MS);
+      cluster.run(TOMBSTONE_GC_MS);
       const untouched = onOwner.filter((each) => each !== reused);
       expectNotStored(cluster, cluster.nodes, untouched, FORGOTTEN);
     }),

@@ -1,4 +1,4 @@
-/** Part E: removing tombstones must free their room, and must take nothing else with it. */
+/** Part E: removing tombstones must free their disk space, and must remove nothing else. */
 
 import type { NodeId, Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
@@ -16,10 +16,10 @@ import {
   stores,
   tableBytesOn,
 } from '../checks/tables.ts';
-import { paddedTo, withOddText } from '../checks/texts.ts';
+import { paddedTo, withSpecialChars } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
-import { FORGET_MS, type Level, SETTLE_MS, SPREAD_MS } from '../contract.ts';
+import { type Level, PROPAGATION_MS, SETTLE_MS, TOMBSTONE_GC_MS } from '../contract.ts';
 
 const DELETED_KEYS = 40;
 /** Keys this long outweigh the counters and hashes that a store may keep for good. */
@@ -44,7 +44,7 @@ function deleteAll(
       workload.beginPut(nodeOf(basedOn.key), basedOn.key, level, { basedOn, ...DELETE }),
     ),
   );
-  cluster.run(SPREAD_MS);
+  cluster.run(PROPAGATION_MS);
 }
 
 /** Two nodes take a sloppy put of each key, as owners or as stand-ins, and hand them off. */
@@ -68,7 +68,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       const { nodes, ids, draw } = cluster;
       const emptyBytes = nodes.map((node) => tableBytesOn(cluster, node));
       const keys = newKeys(cluster, DELETED_KEYS)
-        .map(withOddText)
+        .map(withSpecialChars)
         .map(paddedTo(LONG_KEY_CHARS, draw));
       const readKeys = keys.slice(0, 3);
       const read = (key: string) =>
@@ -79,9 +79,9 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       deleteAll(cluster, keys.slice(DELETED_KEYS / 2), 'sloppy', () => ids.n2);
       cluster.note(`${keys.length} keys are deleted`);
       const deletedBytes = nodes.map((node) => tableBytesOn(cluster, node));
-      const endMs = cluster.nowMs + FORGET_MS;
+      const endMs = cluster.nowMs + TOMBSTONE_GC_MS;
       for (let turn = 1; turn <= 4; turn++) {
-        cluster.run(FORGET_MS / 6 - 777);
+        cluster.run(TOMBSTONE_GC_MS / 6 - 777);
         // A get while the owners are forgetting a key may hand one of them the tombstone again.
         for (const key of readKeys)
           if (ownersOf(cluster, key).every((owner) => stores(cluster, owner, key))) read(key);
@@ -98,7 +98,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       }
       cluster.note('clients read keys that are forgotten');
       for (const key of readKeys) read(key);
-      cluster.run(FORGET_MS);
+      cluster.run(TOMBSTONE_GC_MS);
       expectNotStored(cluster, nodes, readKeys, FORGOTTEN);
     }),
     seeds: LONG_RUN,
@@ -116,7 +116,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       workload.populate([first, revived, deletedTwice, halfDeleted]);
       workload.put(a, empty, 'all', { textOf: () => '' });
       workload.update(a, first, 'all', DELETE);
-      const endMs = cluster.nowMs + FORGET_MS + SETTLE_MS;
+      const endMs = cluster.nowMs + TOMBSTONE_GC_MS + SETTLE_MS;
       // These tombstones would end 4 s after the first, which shows how long they live.
       cluster.run(4000);
       for (const key of [revived, deletedTwice]) {
@@ -130,7 +130,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       const findPurgedOwner = () => owners.find((owner) => !stores(cluster, owner, first));
       pollUntil(cluster, () => findPurgedOwner() !== undefined, {
         everyMs: 100,
-        withinMs: FORGET_MS,
+        withinMs: TOMBSTONE_GC_MS,
       });
       const writer = findPurgedOwner() ?? a;
       cluster.note(`${writer} puts ${first} again, while others may still have its tombstone`);
@@ -159,7 +159,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
         keys.filter((_, i) => i % 2 === 0),
         'all',
       );
-      const forgottenAtMs = cluster.nowMs + FORGET_MS;
+      const forgottenAtMs = cluster.nowMs + TOMBSTONE_GC_MS;
       cluster.run(SETTLE_MS);
       expectQuiet(cluster, `from 10 s after half of ${MANY_KEYS} keys were deleted`);
       cluster.run(forgottenAtMs - cluster.nowMs);

@@ -9,7 +9,7 @@ import { newKey, newKeys } from '../checks/placement.ts';
 import { MEASUREMENT } from '../checks/seeds.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
-import { type Level, NEEDED } from '../contract.ts';
+import { type Level, REPLIES_NEEDED } from '../contract.ts';
 
 const SETTINGS = [
   { name: 'R=1 W=1', get: 'one', put: 'one' },
@@ -96,7 +96,7 @@ function measurePartition(cluster: LeaderlessCluster): void {
       ...lastRounds(gets, ROUNDS),
     ]);
   };
-  const canSucceed = ({ node, level }: Call) => NEEDED[level] <= (node === ids.n3 ? 1 : 2);
+  const canSucceed = ({ node, level }: Call) => REPLIES_NEEDED[level] <= (node === ids.n3 ? 1 : 2);
 
   cluster.network({ tailChance: 0 });
   // A call that is still pending when the partition begins may fail.
@@ -167,14 +167,14 @@ function avoidEachOwner(cluster: LeaderlessCluster): void {
     for (const call of [basedOn, put]) expectLatencyBelow(cluster, call, limitMs);
   };
   cluster.network({ tailChance: 0 });
-  for (const away of owners) {
-    cluster.isolate(away);
-    const doomed = owners.flatMap((node) => [
+  for (const isolated of owners) {
+    cluster.isolate(isolated);
+    const blockedCalls = owners.flatMap((node) => [
       workload.beginPut(node, key, 'all'),
       workload.beginGet(node, key, 'all'),
     ]);
     for (const node of owners) expectFast(node, 'one', CUT_OFF_LIMIT_MS);
-    for (const node of without(owners, away)) {
+    for (const node of without(owners, isolated)) {
       expectFast(node, 'quorum', CUT_OFF_LIMIT_MS);
       // This part does not need part C, so a sloppy call may fail.
       const sloppy = [
@@ -184,7 +184,7 @@ function avoidEachOwner(cluster: LeaderlessCluster): void {
       workload.awaitAll(sloppy);
       for (const call of sloppy.filter(isOk)) expectLatencyBelow(cluster, call, CUT_OFF_LIMIT_MS);
     }
-    workload.awaitAll(doomed);
+    workload.awaitAll(blockedCalls);
     cluster.heal();
   }
   for (const far of owners) {

@@ -116,7 +116,9 @@ function canWork({ running, reaches }: Connectivity): boolean {
   );
 }
 
-/** A function keeps the speed at which it began, so the deadline counts from the end of those. */
+/**
+ * A running attempt keeps its initial CPU speed, so the deadline starts when those attempts end.
+ */
 function expectJobDone(cluster: MapReduceCluster, { running } = { running: cluster.nodes }): void {
   const jobs = jobClient(cluster);
   const { current } = jobs;

@@ -2,7 +2,7 @@
 
 import type { Envelope, WireMessage } from 'faultlab';
 import { COORDINATOR, FILES, type Job } from '../contract.ts';
-import { LATE_MS, LONGEST_FAULT_MS, SLOW_FSYNC_MS, SLOWDOWN } from './limits.ts';
+import { LONGEST_FAULT_MS, MESSAGE_DELAY_MS_MAX, SLOW_FSYNC_MS, SLOWDOWN } from './limits.ts';
 import { isWorker, withWorkers } from './workers.ts';
 
 /** One job of the swarm. */
@@ -46,7 +46,7 @@ export const partCEnvelope: Envelope<JobInput> = {
     pause: { of: ['w'] },
     slowCpu: { of: ['w'], minSpeed: 1 / SLOWDOWN },
     delay: {
-      maxMs: LATE_MS,
+      maxMs: MESSAGE_DELAY_MS_MAX,
       only: { text: 'renames and messages from workers to the coordinator', matches: mayBeLate },
     },
   },

@@ -62,7 +62,10 @@ const onWorker =
 const openRepairsOf = (cluster: MapReduceCluster) =>
   cluster.state('repairs', () => new Set<() => void>());
 
-/** Returns the repair of a disk or a CPU, which {@link endAllFaults} makes if nobody else has. */
+/**
+ * Wraps the undo of a disk or CPU fault so that it runs once, at the latest in
+ * {@link endAllFaults}.
+ */
 function repairLater(cluster: MapReduceCluster, repair: () => void): () => void {
   const repairOnce = () => {
     if (openRepairsOf(cluster).delete(repairOnce)) repair();

@@ -1,6 +1,7 @@
 /**
- * Lets a rename arrive after its job is done. That does harm only if another draft became the
- * output meanwhile, so each case adds something that tempts a solution to choose again.
+ * Lets a rename arrive after its job is done. That does harm only if another temporary file (a
+ * draft) became the output meanwhile, so each case adds something that tempts a solution to choose
+ * again.
  */
 
 import { cutBetween } from '../../kit/faults.ts';
@@ -8,7 +9,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { COORDINATOR } from '../contract.ts';
 import { jobClient } from './job-client.ts';
-import { LATE_MS } from './limits.ts';
+import { MESSAGE_DELAY_MS_MAX } from './limits.ts';
 import { defaultInputs } from './submitted-jobs.ts';
 import { isFileRequest, runUntilStep, type TaskStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
@@ -45,14 +46,16 @@ export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenam
     if (first === undefined) {
       first = { draft, atMs: cluster.nowMs };
       const loss = lostForMs === 0 ? '' : `are lost for ${formatSeconds(lostForMs)}, and then `;
-      cluster.note(`renames ${hitsAllDrafts ? '' : `of ${draft} `}${loss}take ${LATE_MS / 1000} s`);
+      cluster.note(
+        `renames ${hitsAllDrafts ? '' : `of ${draft} `}${loss}take ${MESSAGE_DELAY_MS_MAX / 1000} s`,
+      );
     }
     const sinceMs = cluster.nowMs - first.atMs;
     if (sinceMs >= lostForMs + lateForMs || !(hitsAllDrafts || draft === first.draft))
       return undefined;
     if (sinceMs < lostForMs) return 'drop';
-    lastArrivalMs = cluster.nowMs + LATE_MS;
-    return LATE_MS;
+    lastArrivalMs = cluster.nowMs + MESSAGE_DELAY_MS_MAX;
+    return MESSAGE_DELAY_MS_MAX;
   });
   jobs.submit({ words: defaultInputs(4, words), reduces: 1 });
   const zombie = failsAt && runUntilStep(cluster, failsAt);
@@ -81,9 +84,9 @@ export function renameIntoNextJob(cluster: MapReduceCluster): void {
   let arrivalMs: number | undefined;
   cluster.filter((message) => {
     if (!isFileRequest(message, 'rename') || arrivalMs !== undefined) return undefined;
-    arrivalMs = cluster.nowMs + LATE_MS;
-    cluster.note(`a request to rename ${message.args.from} takes ${LATE_MS / 1000} s`);
-    return LATE_MS;
+    arrivalMs = cluster.nowMs + MESSAGE_DELAY_MS_MAX;
+    cluster.note(`a request to rename ${message.args.from} takes ${MESSAGE_DELAY_MS_MAX / 1000} s`);
+    return MESSAGE_DELAY_MS_MAX;
   });
   jobs.submit(spec);
   jobs.expectDone();

@@ -1,4 +1,4 @@
-/** The numbers of the contract, and the deadlines for a job that follow from them. */
+/** The limits of the contract, and the deadlines for a job that follow from them. */
 import type { SubmittedJob } from './submitted-jobs.ts';
 
 /** How long a job may take once the last fault is over. */
@@ -14,7 +14,7 @@ export const EXTRA_ATTEMPTS_MAX = 3;
 /** A task that finished this long before the coordinator crashed must not run again. */
 export const DURABLE_AFTER_MS = 500;
 /** The maximum message delay. */
-export const LATE_MS = 5000;
+export const MESSAGE_DELAY_MS_MAX = 5000;
 export const LONGEST_FAULT_MS = 20_000;
 export const SLOW_FSYNC_MS = 15;
 
@@ -47,7 +47,7 @@ export const withoutFaults = (
   withinMs: 1000 + 1.5 * Math.ceil(workMs / workers),
 });
 
-/** Allows for what the scenario does not want to judge. */
+/** Extends a deadline by time that the scenario does not grade. */
 export const extended = (deadline: Deadline, byMs: number): Deadline => ({
   ...deadline,
   withinMs: deadline.withinMs + byMs,

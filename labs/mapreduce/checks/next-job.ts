@@ -1,4 +1,4 @@
-/** Runs a second job, to which what is left of the first one can do harm. */
+/** Runs a second job, to check that leftovers of the first do not corrupt it. */
 
 import { endAllFaults } from './faults.ts';
 import { jobClient } from './job-client.ts';

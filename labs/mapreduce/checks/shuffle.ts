@@ -11,7 +11,7 @@ import { findJob, submittedJobsOf } from './submitted-jobs.ts';
 import type { MapReduceContract } from './types.ts';
 import { isWorker } from './workers.ts';
 
-/** A message with so many different words of the inputs carries pairs, and not a remark. */
+/** A message with this many distinct input words is assumed to carry map output. */
 const WORDS_IN_PAIRS_MIN = 8;
 
 export function failMapOutput(context: Pick<InvariantContext, 'fail'>, evidence: string): never {

@@ -7,7 +7,7 @@
 import type { Draw, Envelope, NodeId, SwarmStep } from 'faultlab';
 import { COORDINATOR, FILES } from '../contract.ts';
 import type { JobInput } from './envelope.ts';
-import { LATE_MS, LONGEST_FAULT_MS, SLOW_FSYNC_MS, SLOWDOWN } from './limits.ts';
+import { LONGEST_FAULT_MS, MESSAGE_DELAY_MS_MAX, SLOW_FSYNC_MS, SLOWDOWN } from './limits.ts';
 
 type Injection = Extract<SwarmStep, { readonly do: 'inject' }>;
 /** A fault without its timing. The conditional type distributes over the kinds of faults. */
@@ -60,7 +60,7 @@ const PART_C_FAULTS: readonly Generator[] = [
     fault: 'delay',
     nodes: [],
     messages: { type: 'rename', side: 'any', chance: 1, count: draw.pick([1, 2, 8, 20]) },
-    delayMs: draw.pick([1000, LATE_MS]),
+    delayMs: draw.pick([1000, MESSAGE_DELAY_MS_MAX]),
   }),
   (draw, workers) => ({
     fault: 'delay',
@@ -70,7 +70,7 @@ const PART_C_FAULTS: readonly Generator[] = [
       chance: draw.pick([0.5, 1]),
       count: draw.pick([1, 3, 20]),
     },
-    delayMs: draw.pick([500, 1500, LATE_MS]),
+    delayMs: draw.pick([500, 1500, MESSAGE_DELAY_MS_MAX]),
     ...drawVictims(draw, workers),
   }),
 ];
@@ -146,7 +146,7 @@ export function drawTargetedPlan(draw: Draw, options: TargetedPlanOptions): Swar
     fault: 'slowDisk',
     fsyncMs: SLOW_FSYNC_MS,
     nodes: envelope.faults.slowDisk?.of?.includes('m') ? [COORDINATOR, ...workers] : workers,
-    forMs: LATE_MS,
+    forMs: MESSAGE_DELAY_MS_MAX,
   };
   return [
     ...(draw.chance(0.3) ? [slowDisks] : []),
@@ -155,6 +155,10 @@ export function drawTargetedPlan(draw: Draw, options: TargetedPlanOptions): Swar
     // The swarm disarms all triggers when the plan is over, so the plan must outlast the first job.
     draw.chance(0.4)
       ? { atMs: atMs + draw.pick([1200, 3000]), do: 'checkProgress' }
-      : { atMs: atMs + draw.pick([1200, 3000, LATE_MS]), do: 'operate', input: drawJob() },
+      : {
+          atMs: atMs + draw.pick([1200, 3000, MESSAGE_DELAY_MS_MAX]),
+          do: 'operate',
+          input: drawJob(),
+        },
   ];
 }

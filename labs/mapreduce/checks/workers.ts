@@ -1,4 +1,4 @@
-/** Tells the workers from the other nodes. */
+/** Helpers for selecting the worker nodes. */
 import type { NodeId } from 'faultlab';
 import { COORDINATOR, FILES } from '../contract.ts';
 
@@ -7,5 +7,5 @@ export const isWorker = (node: NodeId): boolean => node !== COORDINATOR && node 
 export const workersOf = ({ nodes }: { readonly nodes: readonly NodeId[] }): NodeId[] =>
   nodes.filter(isWorker);
 
-/** The nodes of a cluster with so many workers. */
+/** The nodes of a cluster with `w` workers. */
 export const withWorkers = (w: number) => ({ m: 1, f: 1, w });

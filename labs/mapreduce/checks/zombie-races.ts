@@ -4,7 +4,7 @@
  */
 
 import { jobClient } from './job-client.ts';
-import { LATE_MS } from './limits.ts';
+import { MESSAGE_DELAY_MS_MAX } from './limits.ts';
 import { defaultInputs } from './submitted-jobs.ts';
 import { isFileRequest, runUntilStep, TASK_STEPS, type TaskStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
@@ -43,13 +43,15 @@ export function runZombieRace(
     jobs.expectDone();
     jobs.submit({ words: defaultInputs(cluster.draw.int(2, 3)), reduces: 1 });
   }
-  cluster.filter((message) => (isFileRequest(message, 'rename') ? LATE_MS : undefined));
-  cluster.note(`renames take ${LATE_MS / 1000} s`);
+  cluster.filter((message) =>
+    isFileRequest(message, 'rename') ? MESSAGE_DELAY_MS_MAX : undefined,
+  );
+  cluster.note(`renames take ${MESSAGE_DELAY_MS_MAX / 1000} s`);
   runUntilStep(cluster, resumeAt);
   cluster.resume(zombie);
   cluster.run(RACE_MS);
   cluster.filter(undefined);
   cluster.note('renames are on time again');
   jobs.expectDone();
-  cluster.run(LATE_MS); // Give late outputs time to appear; `atomicOutputs` catches them.
+  cluster.run(MESSAGE_DELAY_MS_MAX); // Give late outputs time to appear; `atomicOutputs` catches them.
 }

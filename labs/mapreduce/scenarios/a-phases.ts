@@ -36,7 +36,7 @@ function runJobsOfAllShapes(cluster: MapReduceCluster): void {
     jobs.expectDone(extended(withoutFaults(submission, 1), overheadMs));
     return submission;
   };
-  // Numbers of two digits show names that run together, and tasks that are sorted as text.
+  // Two-digit task numbers expose names joined without a separator, and tasks sorted as strings.
   const wide = run({ words: defaultInputs(13, 30), reduces: 13 });
   run({ app: 'index', inputsOf: wide, reduces: 3 });
   run({ words: [0, 0], reduces: 2 });

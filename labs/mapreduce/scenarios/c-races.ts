@@ -1,4 +1,4 @@
-/** Part C, continued: a zombie or a late rename meets a second event. */
+/** Part C, continued: a zombie worker or a delayed rename races with a second event. */
 
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';

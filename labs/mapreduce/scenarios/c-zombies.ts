@@ -7,7 +7,13 @@ import { attemptsOf, hasEnded, type TaskAttempt } from '../checks/attempts.ts';
 import { expectFewAttempts } from '../checks/costs.ts';
 import { actions, randomPlan } from '../checks/faults.ts';
 import { jobClient } from '../checks/job-client.ts';
-import { LATE_MS, RECOVERY_MS, SLOWDOWN, WITH_STRAGGLER, withoutFaults } from '../checks/limits.ts';
+import {
+  MESSAGE_DELAY_MS_MAX,
+  RECOVERY_MS,
+  SLOWDOWN,
+  WITH_STRAGGLER,
+  withoutFaults,
+} from '../checks/limits.ts';
 import { expectTwoJobsDone, runNextJob } from '../checks/next-job.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { defaultInputs } from '../checks/submitted-jobs.ts';
@@ -199,19 +205,19 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
           if (renames++ % 3 > 0) return undefined;
           const { from, to } = message.args;
           cluster.note(`the request to rename ${from} to ${to} takes 5 s`);
-          return LATE_MS;
+          return MESSAGE_DELAY_MS_MAX;
         }
         return isReduceReport(message) && cluster.draw.chance(0.4)
-          ? cluster.draw.int(300, LATE_MS)
+          ? cluster.draw.int(300, MESSAGE_DELAY_MS_MAX)
           : undefined;
       });
       cluster.note('some of what workers tell the coordinator takes up to 5 s');
       for (let round = 0; round < 2; round++) {
         jobs.submit({ words: defaultInputs(12), reduces: 2 });
         jobs.expectDone();
-        cluster.run(cluster.draw.pick([100, LATE_MS]));
+        cluster.run(cluster.draw.pick([100, MESSAGE_DELAY_MS_MAX]));
       }
-      cluster.run(LATE_MS); // Give late outputs time to appear; `atomicOutputs` catches them.
+      cluster.run(MESSAGE_DELAY_MS_MAX); // Give late outputs time to appear; `atomicOutputs` catches them.
     },
   },
   {

@@ -1,11 +1,11 @@
 /** Waits until the running members agree on who is alive, and fails the run if that takes too long. */
 import type { Failure, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { AGREE_APART_MS, AGREE_MS } from '../contract.ts';
+import { CONVERGE_MS, CONVERGE_PARTITIONED_MS } from '../contract.ts';
 import { callsBetween } from '../feedback/calls.ts';
 import { formatBound, formatView } from '../feedback/format.ts';
 import { type GroundTruth, isNewcomer } from './ground-truth.ts';
-import { DEATHS_AT_ONCE } from './limits.ts';
+import { CONCURRENT_FAILURES_MAX } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 import { isAlive, type Views } from './views.ts';
 
@@ -42,12 +42,14 @@ export class Agreement {
 
   /** The time that the contract gives the members, from now. */
   get limitMs(): number {
-    const deathsToFind = (observer: NodeId) =>
+    const undetectedFailures = (observer: NodeId) =>
       this.#cluster.nodes.filter(
         (of) => !this.#truth.isRunning(of) && this.#hasWrongView({ observer, subject: of }),
       ).length;
-    const hasManyDeaths = this.#truth.running.some((node) => deathsToFind(node) > DEATHS_AT_ONCE);
-    return this.#truth.isPartitioned || hasManyDeaths ? AGREE_APART_MS : AGREE_MS;
+    const hasManyFailures = this.#truth.running.some(
+      (node) => undetectedFailures(node) > CONCURRENT_FAILURES_MAX,
+    );
+    return this.#truth.isPartitioned || hasManyFailures ? CONVERGE_PARTITIONED_MS : CONVERGE_MS;
   }
 
   /** Runs until all agree. `spentMs` of the limit have passed already. */
@@ -78,7 +80,7 @@ export class Agreement {
     if (this.#observers().length < running.length) return false;
     const isSuspected = (of: NodeId) =>
       running.some((node) => this.#views.stateOf(node, of) === 'suspect');
-    return this.#runUntil(() => !running.some(isSuspected), AGREE_MS);
+    return this.#runUntil(() => !running.some(isSuspected), CONVERGE_MS);
   }
 
   #runUntil(condition: () => boolean, withinMs: number): boolean {
@@ -154,7 +156,8 @@ export class Agreement {
     { observer, subject }: Disagreement,
     limitMs: number,
   ): Pick<Failure, 'ruleId' | 'rule' | 'lookAt'> {
-    const constant = limitMs === AGREE_APART_MS ? 'AGREE_APART_MS' : 'AGREE_MS';
+    const constant =
+      limitMs === CONVERGE_PARTITIONED_MS ? 'CONVERGE_PARTITIONED_MS' : 'CONVERGE_MS';
     const deadline = `within ${formatBound(limitMs)} (contract, ${constant})`;
     const state = this.#views.stateOf(observer, subject);
     if (!this.#truth.isConnected(observer, subject))

@@ -1,18 +1,18 @@
 /** The contract of the lab, from which the handout's list of rules is generated. */
 import type { SimulatedClause } from 'faultlab';
 import {
-  AGREE_APART_MS,
-  AGREE_MS,
-  DEAD_AT,
+  CONVERGE_MS,
+  CONVERGE_PARTITIONED_MS,
   LEAVE_MS,
   MESSAGES_MAX,
-  PATIENCE_MS,
+  PHI_THRESHOLD,
+  TOLERATED_SILENCE_MS,
 } from '../contract.ts';
 import { formatBound } from '../feedback/format.ts';
 import { groupOf } from './group.ts';
 import {
+  CONCURRENT_FAILURES_MAX,
   CRASHED_AT_LEAVE_MAX,
-  DEATHS_AT_ONCE,
   GRADUAL,
   LONG_SILENCE_INTERVALS,
   RATE_WINDOW_MS,
@@ -38,12 +38,12 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
   {
     id: 'false-death',
     when: REPORTS,
-    text: `A member that others can reach is not declared dead. Nor is one that is silent for up to ${formatBound(PATIENCE_MS)}, and then runs for ${formatBound(RECOVERY_MS)} or longer (${formatBound(WARM_UP_MS)} after a restart).`,
+    text: `A member that others can reach is not declared dead. Nor is one that is silent for up to ${formatBound(TOLERATED_SILENCE_MS)}, and then runs for ${formatBound(RECOVERY_MS)} or longer (${formatBound(WARM_UP_MS)} after a restart).`,
   },
   {
     id: 'risen',
     when: REPORTS,
-    text: `From ${formatBound(AGREE_MS)} after a member is gone, no member reports it alive, however much later old news arrives. Members that have just started may.`,
+    text: `From ${formatBound(CONVERGE_MS)} after a member is gone, no member reports it alive, however much later old news arrives. Members that have just started may.`,
   },
   {
     id: 'false-leave',
@@ -69,14 +69,14 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
     id: 'agreement',
     when: PROGRESS,
     rules: ['not-detected', 'not-back', 'not-known', 'leave-lost'],
-    text: `All agree within ${formatBound(AGREE_MS)} after a member crashes, restarts, joins or leaves, or the network is whole again, however long it was cut. They have ${formatBound(AGREE_APART_MS)} if a member has more than ${DEATHS_AT_ONCE} deaths to find. After a boot, the time counts from when the member can reach one of its \`peers\`.`,
+    text: `All agree within ${formatBound(CONVERGE_MS)} after a member crashes, restarts, joins or leaves, or the network is whole again, however long it was cut. They have ${formatBound(CONVERGE_PARTITIONED_MS)} if a member has more than ${CONCURRENT_FAILURES_MAX} deaths to find. After a boot, the time counts from when the member can reach one of its \`peers\`.`,
     whileFaulty: expectAgreementUnderFaults,
     afterRecovery: expectRecovery,
   },
   {
     id: 'cut-unnoticed',
     when: PROGRESS,
-    text: `While the network is cut in parts, the members of each part agree within ${formatBound(AGREE_APART_MS)}.`,
+    text: `While the network is cut in parts, the members of each part agree within ${formatBound(CONVERGE_PARTITIONED_MS)}.`,
   },
   {
     id: 'leave-hangs',
@@ -97,17 +97,17 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
   {
     id: 'false-alarm',
     when: DETECTOR,
-    text: `After a silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals, it is below ${DEAD_AT}.`,
+    text: `After a silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals, it is below ${PHI_THRESHOLD}.`,
   },
   {
     id: 'overlooked',
     when: DETECTOR,
-    text: `After a silence of ${LONG_SILENCE_INTERVALS} usual intervals, it is at least ${DEAD_AT}.`,
+    text: `After a silence of ${LONG_SILENCE_INTERVALS} usual intervals, it is at least ${PHI_THRESHOLD}.`,
   },
   {
     id: 'suspicion-falls',
     when: DETECTOR,
-    text: 'It does not fall while the heart is silent.',
+    text: 'It does not fall while the sender is silent.',
   },
   {
     id: 'asking-changes',
@@ -117,7 +117,7 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
   {
     id: 'no-degrees',
     when: DETECTOR,
-    text: `When a heart that beats every ${GRADUAL.intervalMs} ms falls silent, it is above 1 at least ${GRADUAL.riseMs} ms before it reaches ${DEAD_AT}.`,
+    text: `When a sender that beats every ${GRADUAL.intervalMs} ms falls silent, it is above 1 at least ${GRADUAL.riseMs} ms before it reaches ${PHI_THRESHOLD}.`,
   },
 ];
 

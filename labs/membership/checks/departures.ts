@@ -16,7 +16,7 @@ export type StateOf = (observer: NodeId, of: NodeId) => MemberState | undefined;
 interface Departure {
   readonly witnesses: Set<NodeId>;
   /** Unset once `leave` has resolved, or its member was crashed or paused before that. */
-  isDue: boolean;
+  isPending: boolean;
   hasResolved: boolean;
   /** The members that fell silent while the news was on its way. */
   readonly lostMembers: Set<NodeId>;
@@ -43,7 +43,7 @@ export class Departures {
     const cluster = this.#cluster;
     const departure: Departure = {
       witnesses: new Set(this.#witnessesOf(node)),
-      isDue: true,
+      isPending: true,
       hasResolved: false,
       lostMembers: new Set(),
     };
@@ -63,19 +63,19 @@ export class Departures {
     cluster.request(node, 'leave', [], (outcome) => {
       if (!outcome.ok)
         fail(`was rejected with ${outcome.error}${outcome.where}`, 'which error is not caught?');
-      departure.isDue = false;
+      departure.isPending = false;
       departure.hasResolved = true;
       this.#truth.onLeft(node);
       onLeft();
     });
     // The extra millisecond lets a timer of exactly LEAVE_MS fire first.
     cluster.after(LEAVE_MS + 1, () => {
-      if (departure.isDue)
+      if (departure.isPending)
         fail('has not resolved', 'for what does it wait, and does that always come?');
     });
   }
 
-  /** A member that the group does not know in its present life cannot make itself heard. */
+  /** A member has no witnesses if the group does not know its current incarnation. */
   #witnessesOf(node: NodeId): NodeId[] {
     const truth = this.#truth;
     const others = truth.running.filter((other) => other !== node && !this.#current.has(other));
@@ -84,10 +84,10 @@ export class Departures {
     ).length;
     const isWarm = (member: NodeId) =>
       truth.uptimeMs(member) >= Math.min(WARM_UP_MS, this.#cluster.nowMs);
-    const objections: readonly unknown[] = truth.hasDeadGossip(node)
+    const nonAliveStates: readonly unknown[] = truth.hasDeadGossip(node)
       ? ['suspect', 'dead', 'left']
       : [];
-    const isAccepted = !others.some((other) => objections.includes(this.#stateOf(other, node)));
+    const isAccepted = !others.some((other) => nonAliveStates.includes(this.#stateOf(other, node)));
     if (!isWarm(node) || !isAccepted || truth.isPartitioned || goneCount > CRASHED_AT_LEAVE_MAX)
       return [];
     return others.filter((other) => isWarm(other) && this.#stateOf(node, other) === 'alive');
@@ -102,7 +102,7 @@ export class Departures {
   onSilent(node: NodeId): void {
     const own = this.#current.get(node);
     if (own !== undefined && !own.hasResolved) {
-      own.isDue = false;
+      own.isPending = false;
       own.witnesses.clear();
     }
     for (const [leaver, departure] of this.#current) {
@@ -138,8 +138,8 @@ export class Departures {
   }
 
   /** Whether a call of `leave` is still running, and must resolve. */
-  get areDue(): boolean {
-    return [...this.#current.values()].some(({ isDue }) => isDue);
+  get hasPending(): boolean {
+    return [...this.#current.values()].some(({ isPending }) => isPending);
   }
 
   isWitness(observer: NodeId, leaver: NodeId): boolean {

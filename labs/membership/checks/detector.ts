@@ -6,7 +6,7 @@
 
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { DEAD_AT } from '../contract.ts';
+import { PHI_THRESHOLD } from '../contract.ts';
 import { HeartbeatHistory } from './heartbeat-history.ts';
 import { GRADUAL, LONG_SILENCE_INTERVALS, SHORT_SILENCE_INTERVALS } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
@@ -74,7 +74,7 @@ export class DetectorChecker {
 
   /** The suspicion for a chart, capped a little above the threshold. */
   level(node: NodeId): number {
-    return Math.min(this.#histories.get(node)?.suspicion ?? 0, 1.5 * DEAD_AT);
+    return Math.min(this.#histories.get(node)?.suspicion ?? 0, 1.5 * PHI_THRESHOLD);
   }
 
   /** Runs until `count` more heartbeats have arrived. */
@@ -85,7 +85,7 @@ export class DetectorChecker {
       () => history.heartbeatCount >= goal,
       3 * count * history.everyMs,
     );
-    this.#cluster.sometimes(`${count} heartbeats of a heart arrived`, haveArrived);
+    this.#cluster.sometimes(`${count} heartbeats of a sender arrived`, haveArrived);
   }
 
   /** Runs until these senders count as dead. A sample fails the run if that takes too long. */
@@ -93,7 +93,7 @@ export class DetectorChecker {
     const histories = nodes.map((node) => this.#historyOf(node));
     const intervalMs = Math.max(...histories.map((history) => history.longestIntervalMs));
     this.#cluster.runUntil(
-      () => histories.every(({ suspicion }) => suspicion >= DEAD_AT),
+      () => histories.every(({ suspicion }) => suspicion >= PHI_THRESHOLD),
       (LONG_SILENCE_INTERVALS + 1) * intervalMs + 2 * SAMPLE_MS,
     );
   }
@@ -103,7 +103,7 @@ export class DetectorChecker {
     const history = this.#historyOf(node);
     const cluster = this.#cluster;
     let lowUntilMs = cluster.nowMs;
-    while (history.suspicion < DEAD_AT) {
+    while (history.suspicion < PHI_THRESHOLD) {
       if (history.suspicion < 1) lowUntilMs = cluster.nowMs;
       cluster.run(FINE_SAMPLE_MS);
       this.#sample();
@@ -112,7 +112,7 @@ export class DetectorChecker {
     cluster.expect(riseMs >= GRADUAL.riseMs, {
       kind: 'safety',
       ruleId: 'no-degrees',
-      rule: `Suspicion grows by degrees: it passes 1 at least ${GRADUAL.riseMs} ms before ${DEAD_AT} (handout, The contract)`,
+      rule: `Suspicion grows by degrees: it passes 1 at least ${GRADUAL.riseMs} ms before ${PHI_THRESHOLD} (handout, The contract)`,
       evidence: `${this.#summaryOf(node, history.suspicion)}, and below 1 only ${riseMs} ms before`,
       lookAt: 'does the detector measure, or does it decide?',
     });
@@ -169,14 +169,17 @@ export class DetectorChecker {
         evidence: `${this.#summaryOf(node, suspicion)}, and ${formatLevel(history.suspicion)} before; no heartbeat came in between`,
         lookAt: 'what but a heartbeat makes a suspicion smaller here?',
       });
-    if (suspicion >= DEAD_AT && silentMs < SHORT_SILENCE_INTERVALS * history.shortestIntervalMs)
+    if (
+      suspicion >= PHI_THRESHOLD &&
+      silentMs < SHORT_SILENCE_INTERVALS * history.shortestIntervalMs
+    )
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'false-alarm',
         rule: `A silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals is no death (handout, The contract)`,
         evidence: this.#summaryOf(node, suspicion),
       });
-    if (suspicion < DEAD_AT && silentMs >= LONG_SILENCE_INTERVALS * history.longestIntervalMs)
+    if (suspicion < PHI_THRESHOLD && silentMs >= LONG_SILENCE_INTERVALS * history.longestIntervalMs)
       this.#cluster.fail({
         kind: 'liveness',
         ruleId: 'overlooked',
@@ -196,4 +199,4 @@ export class DetectorChecker {
 const formatLevel = (value: number) => (Number.isInteger(value) ? String(value) : value.toFixed(2));
 
 export const detectorChecker = (cluster: MembershipCluster): DetectorChecker =>
-  cluster.state('hearts', () => new DetectorChecker(cluster));
+  cluster.state('senders', () => new DetectorChecker(cluster));

@@ -4,7 +4,7 @@
  * are drawn as events of the workload, and not as faults of the grader's nemesis.
  */
 import type { Envelope } from 'faultlab';
-import { PATIENCE_MS } from '../contract.ts';
+import { TOLERATED_SILENCE_MS } from '../contract.ts';
 
 export const FAULT_EVENTS = [
   'a member is paused',
@@ -37,7 +37,7 @@ export const envelope: Envelope<GroupEvent> = {
   longestFaultMs: 20_000,
   inputs: {
     event: [...FAULT_EVENTS, 'a member is paused', ...MEMBERSHIP_EVENTS, ...MEMBERSHIP_EVENTS],
-    forMs: [0, PATIENCE_MS, PATIENCE_MS, 3000, 5000, 8000, 20_000],
+    forMs: [0, TOLERATED_SILENCE_MS, TOLERATED_SILENCE_MS, 3000, 5000, 8000, 20_000],
   },
   inputLabels: { event: 'At any time' },
 };

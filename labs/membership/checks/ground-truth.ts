@@ -1,11 +1,12 @@
 /**
  * The ground truth: which members are running, silent, cut off or gone, and since when. It also
- * says for how long old news about a member can still be on its way. Views are judged against it.
+ * says for how long stale gossip about a member can still be in flight. Views are judged against
+ * it.
  */
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { AGREE_APART_MS, AGREE_MS, PATIENCE_MS } from '../contract.ts';
-import { DEATHS_AT_ONCE, RECOVERY_MS, WARM_UP_MS } from './limits.ts';
+import { CONVERGE_MS, CONVERGE_PARTITIONED_MS, TOLERATED_SILENCE_MS } from '../contract.ts';
+import { CONCURRENT_FAILURES_MAX, RECOVERY_MS, WARM_UP_MS } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -29,7 +30,7 @@ class Outage {
   }
 
   isLong(nowMs: number): boolean {
-    return nowMs - this.sinceMs > PATIENCE_MS;
+    return nowMs - this.sinceMs > TOLERATED_SILENCE_MS;
   }
 }
 
@@ -49,7 +50,7 @@ class MemberFacts {
   /** It is gone, and the others have not yet been seen to agree on that. */
   isDetectionPending = false;
   /** From when all must know that it is gone. */
-  knownGoneAtMs = AGREE_MS;
+  knownGoneAtMs = CONVERGE_MS;
   /** Until this time, gossip that it is gone counts as stale rather than wrong. */
   deadGossipUntilMs = LONG_AGO;
   /** The same for news that it is alive. */
@@ -135,7 +136,9 @@ export class GroundTruth {
     for (const member of this.#members.values()) member.isDetectionPending = false;
   }
 
-  /** All agree, and no running member is suspected. Only absent members can still hold old news. */
+  /**
+   * All agree, and no running member is suspected. Only absent members can still hold stale gossip.
+   */
   onSettled(): void {
     for (const member of this.#members.values())
       member.deadGossipUntilMs = Math.min(member.deadGossipUntilMs, this.#cluster.nowMs);
@@ -162,20 +165,23 @@ export class GroundTruth {
   }
 
   #onGone(member: MemberFacts): void {
-    member.knownGoneAtMs = this.#cluster.nowMs + AGREE_MS;
+    member.knownGoneAtMs = this.#cluster.nowMs + CONVERGE_MS;
     member.isDetectionPending = true;
     this.#postponeDeadlines();
   }
 
-  /** Gives the group its longer limit for all that it does not have to know yet. */
+  /**
+   * During a partition, or after many failures, extends the detection deadlines that are still
+   * open.
+   */
   #postponeDeadlines(): void {
     const { nowMs } = this.#cluster;
     const members = [...this.#members.values()];
     const open = members.filter(
       ({ isDetectionPending, knownGoneAtMs }) => isDetectionPending && knownGoneAtMs > nowMs,
     );
-    if (!this.isPartitioned && open.length <= DEATHS_AT_ONCE) return;
-    for (const member of open) member.knownGoneAtMs = nowMs + AGREE_APART_MS;
+    if (!this.isPartitioned && open.length <= CONCURRENT_FAILURES_MAX) return;
+    for (const member of open) member.knownGoneAtMs = nowMs + CONVERGE_PARTITIONED_MS;
   }
 
   #allowDeadGossip(member: MemberFacts): void {
@@ -203,7 +209,9 @@ export class GroundTruth {
     const goneCount = this.#cluster.nodes.filter(
       (node) => this.#of(node).bootedAtMs !== NEVER && !this.isRunning(node),
     ).length;
-    return this.isPartitioned || goneCount > DEATHS_AT_ONCE ? AGREE_APART_MS : AGREE_MS;
+    return this.isPartitioned || goneCount > CONCURRENT_FAILURES_MAX
+      ? CONVERGE_PARTITIONED_MS
+      : CONVERGE_MS;
   }
 
   // ── What is true ───────────────────────────────────────────────────────────────────────────────
@@ -256,7 +264,7 @@ export class GroundTruth {
     return this.#cluster.nowMs < this.#of(node).deadGossipUntilMs;
   }
 
-  /** Whether old news explains why `observer` regards `subject` as gone. */
+  /** Whether stale gossip explains why `observer` regards `subject` as gone. */
   isDeadGossipAllowed(observer: NodeId, subject: NodeId): boolean {
     const wasEverGone = this.#of(subject).deadGossipUntilMs !== LONG_AGO;
     return this.hasDeadGossip(subject) || (wasEverGone && this.#hasJustStarted(observer));
@@ -269,11 +277,11 @@ export class GroundTruth {
     const { nowMs } = this.#cluster;
     const { separation, runningSinceMs } = this.#of(observer);
     // A member that was paused meanwhile is still processing its queued messages.
-    const isCatchingUp = separation.sinceMs < knownGoneAtMs && nowMs - runningSinceMs < AGREE_MS;
+    const isCatchingUp = separation.sinceMs < knownGoneAtMs && nowMs - runningSinceMs < CONVERGE_MS;
     return nowMs < Math.max(knownGoneAtMs, aliveGossipUntilMs) || isCatchingUp;
   }
 
-  /** A member that has just started knows nothing against which it could check old news. */
+  /** A member that has just started knows nothing against which it could check stale gossip. */
   #hasJustStarted(node: NodeId): boolean {
     return this.uptimeMs(node) < this.#limitMs;
   }

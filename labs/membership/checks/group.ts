@@ -3,7 +3,7 @@
  * pauses, partitions and calls of `leave` must go through this class, so that the checks know them.
  */
 import { type Actions, endAfter, endFaults, type Invariant, type NodeId } from 'faultlab';
-import { AGREE_MS, LEAVE_MS, PATIENCE_MS } from '../contract.ts';
+import { CONVERGE_MS, LEAVE_MS, TOLERATED_SILENCE_MS } from '../contract.ts';
 import { Agreement } from './agreement.ts';
 import { Departures } from './departures.ts';
 import { GroundTruth, isNewcomer } from './ground-truth.ts';
@@ -140,7 +140,7 @@ export class Group {
 
   /** Runs until each call of `leave` has resolved. The run fails if one is late. */
   awaitDepartures(): void {
-    this.#cluster.runUntil(() => !this.#departures.areDue, 2 * LEAVE_MS);
+    this.#cluster.runUntil(() => !this.#departures.hasPending, 2 * LEAVE_MS);
   }
 
   /** Switches off the members that have called `leave`, whether or not it has resolved. */
@@ -164,15 +164,15 @@ export class Group {
   /** Runs for `ms`, after which the members must still agree. */
   expectAgreementAfter(ms: number): void {
     this.#cluster.run(ms);
-    this.#agreement.expect(AGREE_MS, AGREE_MS);
+    this.#agreement.expect(CONVERGE_MS, CONVERGE_MS);
   }
 
-  /** All members must agree, and must still agree once no old news can be on its way. */
+  /** All members must agree, and must still agree once no stale gossip can be in flight. */
   expectStableAgreement(): void {
     const fromMs = this.#cluster.nowMs;
     const { limitMs } = this.#agreement;
     this.#agreement.expect(limitMs);
-    this.#cluster.run(Math.max(0, fromMs + AGREE_MS - this.#cluster.nowMs));
+    this.#cluster.run(Math.max(0, fromMs + CONVERGE_MS - this.#cluster.nowMs));
     this.#agreement.expect(limitMs, this.#cluster.nowMs - fromMs);
     this.awaitNoSuspicions();
   }
@@ -214,7 +214,8 @@ const LONG_PAUSE_MS = 5000;
 /** The actions of random plans. Each tolerates a member in any state. */
 export const actions = {
   leave: (cluster, { node }: { node: NodeId }) => groupOf(cluster).leave(node),
-  nap: (cluster, { node }: { node: NodeId }) => groupOf(cluster).schedulePause(node, PATIENCE_MS),
+  nap: (cluster, { node }: { node: NodeId }) =>
+    groupOf(cluster).schedulePause(node, TOLERATED_SILENCE_MS),
   sleep: (cluster, { node }: { node: NodeId }) =>
     groupOf(cluster).schedulePause(node, LONG_PAUSE_MS),
 } satisfies Actions;

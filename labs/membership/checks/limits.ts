@@ -22,9 +22,9 @@ export const GRADUAL = { intervalMs: 500, riseMs: 200 } as const;
 export const RECOVERY_MS = 1000;
 /** The same after a boot or a partition, when a member must first learn what others know of it. */
 export const WARM_UP_MS = 1500;
-/** A member that has more deaths than this to find gets `AGREE_APART_MS` for them. */
-export const DEATHS_AT_ONCE = 2;
-/** A member that leaves must find the running ones among so many that have crashed. */
+/** A member that must detect more failures than this at once gets `CONVERGE_PARTITIONED_MS` for them. */
+export const CONCURRENT_FAILURES_MAX = 2;
+/** A member that leaves must reach the running members even if this many have crashed. */
 export const CRASHED_AT_LEAVE_MAX = 5;
 export const LOSS_CHANCE = 0.1;
 /** The shortest time over which the message rate is averaged. */

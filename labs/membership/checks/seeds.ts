@@ -4,5 +4,5 @@
 export const SCRIPTED = { test: 3, grade: 9 };
 /** A scenario with a random plan. */
 export const RANDOM = { test: 6, grade: 30 };
-/** A swarm, whose runs differ so much that each meets only a few corners. */
+/** A swarm, whose runs differ so much that each hits only a few corner cases. */
 export const SWARM = { test: 40, grade: 60 };

@@ -1,4 +1,4 @@
-/** A member whose messages are all slow must consider that the fault is its own. */
+/** Checks that a member whose own links are all slow does not keep suspecting healthy peers. */
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';

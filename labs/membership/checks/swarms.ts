@@ -47,7 +47,10 @@ export const changingGroupSwarm = {
   ...swarm({ ...options, envelope: { ...envelope, sizes: CHANGING_GROUPS } }),
 };
 
-/** A large group has events for only half a minute, so it gets few changes and one check. */
+/**
+ * A large group uses up the event budget of a run in half a minute, so it gets few changes and one
+ * check.
+ */
 export const largeGroupSwarm = {
   lookAt,
   ...swarm<MembershipContract, GroupEvent>({

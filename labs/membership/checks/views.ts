@@ -1,7 +1,7 @@
 /** Keeps what each member thinks of the others, and checks each report when it is made. */
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { type MemberOutputs, type MemberState, PATIENCE_MS } from '../contract.ts';
+import { type MemberOutputs, type MemberState, TOLERATED_SILENCE_MS } from '../contract.ts';
 import { callsAbout, callsBetween } from '../feedback/calls.ts';
 import { formatBound, formatView } from '../feedback/format.ts';
 import type { Departures } from './departures.ts';
@@ -116,7 +116,7 @@ export class Views {
     this.#cluster.fail({
       ...details,
       ruleId: 'false-death',
-      rule: `A member that others can reach, or that is silent for ${formatBound(PATIENCE_MS)} only, is not declared dead (contract, PATIENCE_MS)`,
+      rule: `A member that others can reach, or that is silent for ${formatBound(TOLERATED_SILENCE_MS)} only, is not declared dead (contract, TOLERATED_SILENCE_MS)`,
     });
   }
 

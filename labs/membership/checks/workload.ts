@@ -71,7 +71,7 @@ export function holdFaults(cluster: MembershipCluster): void {
   group.awaitDepartures();
 }
 
-/** Only a change is made, as each becomes a line of the story. */
+/** Skips redundant updates, because each update adds a line to the story. */
 function setLossy(cluster: MembershipCluster, isLossy: boolean): void {
   const network = cluster.state('loss', () => ({ isLossy: false }));
   if (network.isLossy !== isLossy) cluster.network({ dropChance: isLossy ? LOSS_CHANCE : 0 });

@@ -2,7 +2,7 @@
 import type { Benchmark } from 'faultlab';
 import { awaitOperation } from '../../kit/benchmarks.ts';
 import type { MembershipContract } from '../checks/types.ts';
-import { AGREE_MS } from '../contract.ts';
+import { CONVERGE_MS } from '../contract.ts';
 
 export const benchmark: Benchmark<MembershipContract> = {
   nodes: 10,
@@ -16,7 +16,7 @@ export const benchmark: Benchmark<MembershipContract> = {
       if (name === 'view' && view.of === crashed && view.state === 'dead') unaware.delete(node);
     });
     cluster.crash(crashed);
-    awaitOperation(cluster, () => unaware.size === 0, AGREE_MS);
+    awaitOperation(cluster, () => unaware.size === 0, CONVERGE_MS);
   },
   reference: { messages: 365, fsyncs: 0, latencyMs: 6794 },
 };

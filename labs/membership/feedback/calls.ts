@@ -23,7 +23,7 @@ export function callsBetween(cluster: MembershipCluster, observer: NodeId, of: N
   return lastCalls(cluster, {
     title: `between ${observer} and ${of} (of lists, what is about ${of})`,
     pick: ({ from, to }) => both.includes(from) && both.includes(to),
-    gist: filterToMember(of),
+    summarize: filterToMember(of),
     rowsMax: 4,
   });
 }
@@ -33,7 +33,7 @@ export function callsAbout(cluster: MembershipCluster, observer: NodeId, of: Nod
   return lastCalls(cluster, {
     title: `of ${observer} to or about ${of}`,
     pick: ({ from, to, args }) => from === observer && (to === of || mentions(args, of)),
-    gist: filterToMember(of),
+    summarize: filterToMember(of),
     rowsMax: 3,
   });
 }

@@ -5,7 +5,7 @@
 import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
 import { formatValue } from '../../kit/calls.ts';
 import { eventEntry, type Trace } from '../../kit/exchanges.ts';
-import { PATIENCE_MS } from '../contract.ts';
+import { TOLERATED_SILENCE_MS } from '../contract.ts';
 import { filterToMember } from './calls.ts';
 
 type TraceRecord = Trace[number];
@@ -74,7 +74,7 @@ function questionAboutTimer(
 ): string {
   const states = before.flatMap((record) => stateIn(record, of) ?? []);
   const last = before.at(-1);
-  const isRecent = atMs - (last?.atMs ?? 0) < PATIENCE_MS;
+  const isRecent = atMs - (last?.atMs ?? 0) < TOLERATED_SILENCE_MS;
   if (last?.kind === 'resume' && isRecent)
     return `${node} has just been paused itself: does that time count against ${of}?`;
   if (!states.includes('suspect'))

@@ -10,7 +10,7 @@ import {
 } from '../checks/limits.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
-import { DEAD_AT } from '../contract.ts';
+import { PHI_THRESHOLD } from '../contract.ts';
 
 /** Long enough to overflow a formula, and to outweigh all intervals of a large history. */
 const LONG_PAUSE_MS = 300_000;
@@ -42,7 +42,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
   },
   {
     id: 'A2',
-    title: 'one threshold suits a heart that beats often and one that beats rarely',
+    title: 'one threshold suits a sender that beats often and one that beats rarely',
     points: 3,
     nodes: { w: 1, h: 2 },
     seeds: SCRIPTED,
@@ -53,7 +53,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
       const level = (name: string, read: () => number) =>
         ({ name, unit: '', of: 'level', read }) as const;
       cluster.chart(500, [
-        level('dead from', () => DEAD_AT),
+        level('dead from', () => PHI_THRESHOLD),
         { ...level('10 beats/s', () => checker.level(h1)), scaledAs: 'dead from' },
         { ...level('2 beats/3 s', () => checker.level(h2)), scaledAs: 'dead from' },
       ]);
@@ -70,7 +70,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
   },
   {
     id: 'A3',
-    title: 'two lost heartbeats are no death, however regular the heart was',
+    title: 'two lost heartbeats are no death, however regular the sender was',
     points: 3,
     nodes: { w: 1, h: 4 },
     seeds: SCRIPTED,
@@ -89,7 +89,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
         checker.awaitHeartbeats(sender, 12);
         cluster.cut(sender, w1);
         cluster.run((SHORT_SILENCE_INTERVALS - 0.5) * everyMs);
-        cluster.mend(sender, w1);
+        cluster.healLink(sender, w1);
         checker.awaitHeartbeats(sender, 1);
       }
       cluster.crash(h2);
@@ -98,11 +98,11 @@ export const detector: readonly Scenario<MembershipContract>[] = [
   },
   {
     id: 'A4',
-    title: 'the death of a heart is found out, also after few heartbeats or none',
+    title: 'the death of a sender is found out, also after few heartbeats or none',
     points: 3,
     nodes: { w: 1, h: 4 },
     seeds: SCRIPTED,
-    lookAt: 'what is known of a heart that has not beaten twice?',
+    lookAt: 'what is known of a sender that has not beaten twice?',
     run(cluster) {
       const checker = detectorChecker(cluster);
       const senders = cluster.nodes.slice(1);
@@ -140,7 +140,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
   },
   {
     id: 'A6',
-    title: 'a heart that has changed its rhythm is judged by the new one',
+    title: 'a sender that has changed its rhythm is judged by the new one',
     points: 3,
     nodes: { w: 1, h: 2 },
     seeds: SCRIPTED,
@@ -248,7 +248,7 @@ function runFirstHeartbeats(cluster: MembershipCluster): void {
     cluster.restart(w1);
     const isFirstRepeated = (round + cluster.seed) % 2 === 0;
     cluster.note(
-      `heartbeats that arrive of each heart: ${heartbeats}${isFirstRepeated ? ', the first twice' : ''}`,
+      `heartbeats that arrive of each sender: ${heartbeats}${isFirstRepeated ? ', the first twice' : ''}`,
     );
     const sentCounts = new Map<NodeId, number>();
     cluster.filter(({ kind, from }) => {

@@ -42,7 +42,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
       cluster.run(1000);
       group.partition(cluster.nodes.slice(0, half), cluster.nodes.slice(half));
       group.expectAgreement();
-      // The smaller the group, the longer a cut fits into the events of a run.
+      // The smaller the group, the longer the partition that fits in the event budget of a run.
       cluster.run(640_000 / cluster.nodes.length);
       expectSteadyMessageRate(cluster);
       group.heal();

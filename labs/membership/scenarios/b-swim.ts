@@ -9,7 +9,7 @@ import { LOSS_CHANCE, RATE_WINDOW_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { expectMessageRate, expectSteadyMessageRate } from '../checks/message-rate.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
-import { MESSAGES_MAX, PATIENCE_MS } from '../contract.ts';
+import { MESSAGES_MAX, TOLERATED_SILENCE_MS } from '../contract.ts';
 import { limits } from './b-limits.ts';
 
 export const swim: readonly Scenario<MembershipContract>[] = [
@@ -64,7 +64,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       const group = groupOf(cluster);
       cluster.run(1000);
       for (const node of [n2, n5]) {
-        group.pauseFor(node, PATIENCE_MS);
+        group.pauseFor(node, TOLERATED_SILENCE_MS);
         cluster.run(4500);
       }
       group.expectCrashDetected(n7);
@@ -113,7 +113,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       group.expectAgreementAfter(6000);
       // n4 is down for as long as it may be silent, and has forgotten its earlier refutations.
       cluster.crash(n4);
-      cluster.run(PATIENCE_MS);
+      cluster.run(TOLERATED_SILENCE_MS);
       cluster.restart(n4);
       group.expectAgreementAfter(8000);
     },
@@ -198,14 +198,14 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       const group = groupOf(cluster);
       cluster.run(1000);
       for (let i = 0; i < 14; i++) {
-        group.pauseFor(n4, PATIENCE_MS);
+        group.pauseFor(n4, TOLERATED_SILENCE_MS);
         cluster.run(cluster.draw.int(RECOVERY_MS, 3000));
       }
       // After a restart, n4 has forgotten how often it has refuted.
       cluster.crash(n4);
       cluster.restart(n4);
       cluster.run(3000);
-      group.pauseFor(n4, PATIENCE_MS);
+      group.pauseFor(n4, TOLERATED_SILENCE_MS);
       group.expectCrashDetected(n6);
     },
   },
@@ -244,10 +244,10 @@ function expectDetectedWithoutFirstSuspecter(cluster: MembershipCluster, node: N
     group.truth.running.find((other) => group.views.stateOf(other, node) === 'suspect');
   cluster.crash(node);
   cluster.runUntil(() => findFirstSuspecter() !== undefined, 3000);
-  const accuser = findFirstSuspecter();
-  if (accuser !== undefined) {
+  const suspecter = findFirstSuspecter();
+  if (suspecter !== undefined) {
     cluster.run(cluster.draw.int(0, 2000));
-    cluster.crash(accuser);
+    cluster.crash(suspecter);
   }
   group.expectAgreement();
 }

@@ -9,7 +9,7 @@ import { chartMessageRates, expectMessageRate } from '../checks/message-rate.ts'
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { expectFewSuspicionsWhileSlow, USUAL_LATENCY } from '../checks/slow-member.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
-import { AGREE_MS, PATIENCE_MS } from '../contract.ts';
+import { CONVERGE_MS, TOLERATED_SILENCE_MS } from '../contract.ts';
 import { limits } from './c-limits.ts';
 
 export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
@@ -55,11 +55,11 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       group.leave(j1);
       group.expectAgreement();
       // n6 was paused, so it may be suspected when it leaves. It keeps running for 3 s after that.
-      group.pauseFor(n6, PATIENCE_MS);
+      group.pauseFor(n6, TOLERATED_SILENCE_MS);
       group.leave(n6, 3000);
       group.expectAgreement();
       // n7 runs on for longer than the others may take to agree.
-      group.scheduleLeave(n7, 2 * AGREE_MS);
+      group.scheduleLeave(n7, 2 * CONVERGE_MS);
       group.awaitDepartures();
       group.expectStableAgreement();
       group.expectCrashDetected(n5);
@@ -74,8 +74,8 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     seeds: { test: 4, grade: 12 },
     lookAt: 'what do the others still know of its earlier lives, and what does it know itself?',
     run(cluster) {
-      if (cluster.nodes.length > 3) runReturns(cluster);
-      else runLeavesAmidOldNews(cluster);
+      if (cluster.nodes.length > 3) runRejoins(cluster);
+      else runLeavesAmidStaleGossip(cluster);
     },
   },
   {
@@ -93,13 +93,13 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       cluster.restart(j1);
       // n4 and n5 are paused just after they learn of the newcomer, so their gossip goes stale.
       for (const node of [n4, n5]) {
-        cluster.runUntil(() => group.views.stateOf(node, j1) === 'alive', AGREE_MS);
+        cluster.runUntil(() => group.views.stateOf(node, j1) === 'alive', CONVERGE_MS);
         group.pause(node);
       }
       group.expectAgreement();
       group.leave(j1);
       group.expectAgreement();
-      cluster.run(AGREE_MS);
+      cluster.run(CONVERGE_MS);
       group.resume(n4);
       group.resume(n5);
       group.expectAgreement();
@@ -135,7 +135,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       );
       cluster.restart(j2);
       // The smaller group is cheap enough to outlast many attempts, and a long backoff.
-      cluster.run(cluster.nodes.length > 4 ? AGREE_MS : 150_000);
+      cluster.run(cluster.nodes.length > 4 ? CONVERGE_MS : 150_000);
       group.heal();
       group.expectAgreement();
     },
@@ -228,7 +228,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
   ...limits,
 ];
 
-function runReturns(cluster: MembershipCluster): void {
+function runRejoins(cluster: MembershipCluster): void {
   const { n3, n5 } = cluster.ids;
   const group = groupOf(cluster);
   cluster.run(1000);
@@ -250,8 +250,8 @@ function runReturns(cluster: MembershipCluster): void {
   group.expectCrashDetected(n5);
 }
 
-/** n1 leaves just as n2, which was paused, spreads news of its previous life. */
-function runLeavesAmidOldNews(cluster: MembershipCluster): void {
+/** n1 leaves just as n2, which was paused, gossips about n1's previous incarnation. */
+function runLeavesAmidStaleGossip(cluster: MembershipCluster): void {
   const { n1, n2, n3 } = cluster.ids;
   const group = groupOf(cluster);
   cluster.run(1000);

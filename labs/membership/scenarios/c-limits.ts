@@ -1,4 +1,6 @@
-/** Part C at the limits of the contract: leaving and joining amid crashes, and very old news. */
+/**
+ * Part C at the limits of the contract: leaving and joining amid crashes, and very stale gossip.
+ */
 import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -8,7 +10,7 @@ import { CRASHED_AT_LEAVE_MAX, LOSS_CHANCE } from '../checks/limits.ts';
 import { SWARM } from '../checks/seeds.ts';
 import { changingGroupSwarm } from '../checks/swarms.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
-import { AGREE_MS, PATIENCE_MS } from '../contract.ts';
+import { CONVERGE_MS, TOLERATED_SILENCE_MS } from '../contract.ts';
 
 const LEAVING_GROUP = CRASHED_AT_LEAVE_MAX + 2;
 const RESTARTED_GROUP = { n: 4, j: 3 };
@@ -51,8 +53,8 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     lookAt:
       'what does a member that starts, or was cut off, learn about those that are gone, and does it keep that?',
     run(cluster) {
-      if (cluster.nodes.filter(isNewcomer).length === RESTARTED_GROUP.j) runOldNews(cluster);
-      else runOldNewsOfMissedIncarnation(cluster);
+      if (cluster.nodes.filter(isNewcomer).length === RESTARTED_GROUP.j) runStaleGossip(cluster);
+      else runStaleGossipOfMissedIncarnation(cluster);
     },
   },
   {
@@ -114,8 +116,10 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
   expectLeftAndBack();
 }
 
-/** n4 sleeps while j1 crashes, j2 leaves and the others start anew. Then it spreads its news. */
-function runOldNews(cluster: MembershipCluster): void {
+/**
+ * n4 is paused while j1 crashes, j2 leaves and the others restart. Then it spreads stale gossip.
+ */
+function runStaleGossip(cluster: MembershipCluster): void {
   const { n1, n2, n3, n4, j1, j2, j3 } = cluster.ids;
   const group = groupOf(cluster);
   group.holdBackNewcomers();
@@ -123,7 +127,10 @@ function runOldNews(cluster: MembershipCluster): void {
   cluster.restart(j1);
   cluster.restart(j2);
   // n4 is paused as soon as it knows both, so that it has not yet passed that news on.
-  cluster.runUntil(() => [j1, j2].every((j) => group.views.stateOf(n4, j) === 'alive'), AGREE_MS);
+  cluster.runUntil(
+    () => [j1, j2].every((j) => group.views.stateOf(n4, j) === 'alive'),
+    CONVERGE_MS,
+  );
   group.pause(n4);
   // No later news about them may wait for n4 alone.
   cluster.cut(without(cluster.nodes, n4), n4);
@@ -136,7 +143,7 @@ function runOldNews(cluster: MembershipCluster): void {
     group.expectJoined(node);
   }
   // Many systems forget a member that is gone after half a minute or a minute.
-  cluster.run(cluster.seed % 3 === 0 ? 130_000 : AGREE_MS);
+  cluster.run(cluster.seed % 3 === 0 ? 130_000 : CONVERGE_MS);
   cluster.heal();
   // n3 has seen both go, and would correct n4 at once.
   cutBetween(cluster, [n3], [n4]);
@@ -146,7 +153,7 @@ function runOldNews(cluster: MembershipCluster): void {
 }
 
 /** j1 returns and goes again while n1 is cut off. Much later, j2 tells n1 that j1 has returned. */
-function runOldNewsOfMissedIncarnation(cluster: MembershipCluster): void {
+function runStaleGossipOfMissedIncarnation(cluster: MembershipCluster): void {
   const { n1, n2, j1, j2 } = cluster.ids;
   const group = groupOf(cluster);
   const expectGone = () => {
@@ -162,17 +169,17 @@ function runOldNewsOfMissedIncarnation(cluster: MembershipCluster): void {
   group.expectAgreement();
   group.expectJoined(j1);
   cluster.restart(j2);
-  cluster.runUntil(() => group.views.stateOf(j2, j1) === 'alive', AGREE_MS);
+  cluster.runUntil(() => group.views.stateOf(j2, j1) === 'alive', CONVERGE_MS);
   group.pause(j2);
   cluster.cut([n1, n2, j1], j2);
   group.expectStableAgreement();
   expectGone();
   // The gossip about j1 dies down.
-  cluster.run(AGREE_MS);
+  cluster.run(CONVERGE_MS);
   group.heal();
   cluster.cut([n1, n2], j2);
   group.expectStableAgreement();
-  cluster.run(AGREE_MS);
+  cluster.run(CONVERGE_MS);
   // n2 has seen j1 go, and would correct j2.
   group.expectCrashDetected(n2);
   cluster.heal();
@@ -195,19 +202,19 @@ function runJoinsUnderFaults(cluster: MembershipCluster): void {
   cluster.restart(j2);
   cluster.restart(j3);
   const findContact = () => peers.find((peer) => group.views.stateOf(peer, j2) === 'alive');
-  cluster.runUntil(() => findContact() !== undefined, AGREE_MS);
+  cluster.runUntil(() => findContact() !== undefined, CONVERGE_MS);
   const contact = findContact();
   group.expectCrashDetected(...(contact === undefined ? [] : [contact]));
   group.expectJoined(...peers);
   // A newcomer restarts before anybody misses it, so that there is no news about anybody.
-  cluster.run(AGREE_MS);
+  cluster.run(CONVERGE_MS);
   cluster.crash(j1);
   group.expectJoined(j1);
   // It restarts again. At first it hears the others, but its own messages are lost.
   cluster.crash(j1);
   cluster.cut(j1, without(cluster.nodes, j1));
   cluster.restart(j1);
-  cluster.run(PATIENCE_MS);
+  cluster.run(TOLERATED_SILENCE_MS);
   cluster.heal();
   group.expectJoined(j1);
   // The newcomers go on without any of their peers.

@@ -11,7 +11,7 @@ import Member from './member.ts';
 type Node = NodeContext<{ beat(args: null): null }, { heard: { readonly from: NodeId } }>;
 
 /** Sends a heartbeat to each watcher, in a rhythm that the grader sets. */
-class Heart {
+class HeartbeatSender {
   readonly #node: Node;
   #timer: ReturnType<typeof setInterval> | undefined;
 
@@ -35,7 +35,7 @@ class Watcher {
 
   constructor(node: Node) {
     this.#node = node;
-    for (const heart of node.peers) this.#detector.watch(heart);
+    for (const sender of node.peers) this.#detector.watch(sender);
     node.serve('beat', (_args, from) => {
       this.#detector.heartbeat(from);
       node.emit('heard', { from });
@@ -45,8 +45,8 @@ class Watcher {
 
   suspicions(): Readonly<Record<NodeId, number>> {
     const { peers } = this.#node;
-    return Object.fromEntries(peers.map((heart) => [heart, this.#detector.suspicion(heart)]));
+    return Object.fromEntries(peers.map((sender) => [sender, this.#detector.suspicion(sender)]));
   }
 }
 
-export default { h: Heart, w: Watcher, n: Member, j: Member };
+export default { h: HeartbeatSender, w: Watcher, n: Member, j: Member };

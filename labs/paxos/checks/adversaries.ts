@@ -34,9 +34,9 @@ function offerValue(cluster: PaxosCluster, node: NodeId): void {
 }
 
 /**
- * Crashes a node in each of three lives, just as it proposes its value. In every other seed it has
- * its rounds from the refusals of one acceptor, which names the same ballot in each life. In half
- * of the seeds, a replica first has the time to save a command.
+ * Crashes a node in each of three incarnations, just as it proposes its value. In every other seed
+ * it derives its rounds from the refusals of one acceptor, which names the same ballot each time.
+ * In half of the seeds, a replica first has the time to save a command.
  */
 export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   const { a1 } = cluster.ids;
@@ -66,7 +66,7 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
         : m.from !== a1 && !m.body.ok;
     return isLost ? 'drop' : undefined;
   });
-  for (let life = 0; life < 3; life++) {
+  for (let incarnation = 0; incarnation < 3; incarnation++) {
     [willCrash, hasProposed] = [false, false];
     cluster.restart(node);
     if (savesFirst && ledgerOf(cluster).replicas.includes(node)) {
@@ -103,26 +103,27 @@ export function withholdMajority(cluster: PaxosCluster, node: NodeId): void {
   stopDropping(cluster);
 }
 
-const OUTBID_BALLOTS = 18;
-const OUTBID_MS_MAX = 20_000;
+const PREEMPTED_BALLOTS = 18;
+const PREEMPTION_MS_MAX = 20_000;
 /** Each message takes this long, so that the tester and the late replies come first. */
-const OUTBID_MESSAGE_MS = 20;
+const PREEMPTION_LATENCY_MS = 20;
 
 /**
- * Outbids one ballot of a node after the other: three in phase 1, then three in phase 2, and so on.
- * Each gets the ok of a single acceptor, another one each time. Every third ok is held back until
- * the next ballot is in the same phase. Nothing is chosen, unless oks of several ballots add up.
+ * Preempts one ballot of a node after the other: three in phase 1, then three in phase 2, and so
+ * on. Each gets the ok of a single acceptor, another one each time. Every third ok is held back
+ * until the next ballot is in the same phase. Nothing is chosen, unless oks of several ballots add
+ * up.
  */
-export function outbidEachBallot(cluster: PaxosCluster, node: NodeId): void {
+export function preemptEachBallot(cluster: PaxosCluster, node: NodeId): void {
   const { acceptors, replicas } = ledgerOf(cluster);
   const turns = new Map<number, number>();
-  const outbidRounds = new Set<number>();
+  const preemptedRounds = new Set<number>();
   let isOver = false;
   const resumeAll = () => {
     for (const acceptor of acceptors) cluster.resume(acceptor);
   };
 
-  function outbid(used: Ballot, turn: number): void {
+  function preempt(used: Ballot, turn: number): void {
     if (isOver) return;
     const supporter = acceptors[turn % acceptors.length] ?? node;
     const others = without(acceptors, supporter);
@@ -134,26 +135,26 @@ export function outbidEachBallot(cluster: PaxosCluster, node: NodeId): void {
 
   cluster.filter((m) => {
     if (m.from === 't1' || m.to === 't1') return 1;
-    if (m.method === 'forget' || !concernsAcceptor(m)) return OUTBID_MESSAGE_MS;
+    if (m.method === 'forget' || !concernsAcceptor(m)) return PREEMPTION_LATENCY_MS;
     // A refusal would end the attempt before it has counted the oks.
-    if (m.kind === 'reply') return m.body.ok ? OUTBID_MESSAGE_MS : 2 * OUTBID_MESSAGE_MS;
+    if (m.kind === 'reply') return m.body.ok ? PREEMPTION_LATENCY_MS : 2 * PREEMPTION_LATENCY_MS;
     const { round } = m.args.ballot;
     const turn = turns.get(round) ?? turns.size;
     turns.set(round, turn);
     const phase = Math.floor(turn / acceptors.length) % 2 === 0 ? 'prepare' : 'accept';
-    if (m.method === phase && !outbidRounds.has(round)) {
-      outbidRounds.add(round);
-      cluster.after(0, () => outbid(m.args.ballot, turn));
+    if (m.method === phase && !preemptedRounds.has(round)) {
+      preemptedRounds.add(round);
+      cluster.after(0, () => preempt(m.args.ballot, turn));
     }
-    return OUTBID_MESSAGE_MS;
+    return PREEMPTION_LATENCY_MS;
   });
 
   const isReplica = replicas.includes(node);
-  const endMs = cluster.nowMs + OUTBID_MS_MAX;
+  const endMs = cluster.nowMs + PREEMPTION_MS_MAX;
   if (!isReplica) decide(cluster, node);
-  while (turns.size <= OUTBID_BALLOTS && cluster.nowMs < endMs) {
+  while (turns.size <= PREEMPTED_BALLOTS && cluster.nowMs < endMs) {
     if (isReplica && leaders(cluster).length > 0) propose(cluster, node);
-    cluster.run(2 * OUTBID_MESSAGE_MS);
+    cluster.run(2 * PREEMPTION_LATENCY_MS);
   }
   isOver = true;
   resumeAll();

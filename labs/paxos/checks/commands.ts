@@ -151,7 +151,7 @@ function countEach(items: readonly string[]): Map<string, number> {
 }
 
 /**
- * Gives each leader its time to reach a goal. A deposed leader owes nothing, so `begin` starts
+ * Gives each leader its time to reach a goal. A deposed leader need not reach it, so `begin` starts
  * again with the next. Returns the leader that reached it, or undefined.
  */
 function retryAcrossLeaders(

@@ -1,4 +1,7 @@
-/** Decides which nodes owe progress while faults persist, by the handout's definition of "connected". */
+/**
+ * Decides which nodes must make progress while faults persist, by the handout's definition of
+ * "connected".
+ */
 
 import type { Connectivity, NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
@@ -7,7 +10,7 @@ import type { PaxosCluster } from './types.ts';
 
 /**
  * Those of these proposers or replicas that exchange messages with a majority of the acceptors.
- * There are none if another reaches one of their acceptors, as it could outbid them for ever.
+ * There are none if another reaches one of their acceptors, as it could preempt them for ever.
  */
 export function connectedAmong(
   cluster: PaxosCluster,
@@ -18,15 +21,15 @@ export function connectedAmong(
   const acceptorsOf = (node: NodeId) => acceptors.filter((other) => areConnected(node, other));
   const connected = nodes.filter((node) => acceptorsOf(node).length >= majority);
   const inUse = connected.flatMap(acceptorsOf);
-  const isDisturbed = without(nodes, ...connected).some(
+  const canBePreempted = without(nodes, ...connected).some(
     (other) => running.includes(other) && inUse.some((acceptor) => reaches(other, acceptor)),
   );
-  return isDisturbed ? [] : connected;
+  return canBePreempted ? [] : connected;
 }
 
 /**
  * The connected replicas, and the stranded ones, which have lost the acceptors but talk to all of
- * them. Returns undefined if no progress is owed.
+ * them. Returns undefined if no progress is required.
  */
 export function replicaGroups(cluster: PaxosCluster, connectivity: Connectivity) {
   const { running, reaches, areConnected } = connectivity;
@@ -37,6 +40,6 @@ export function replicaGroups(cluster: PaxosCluster, connectivity: Connectivity)
   );
   const talksToAll = (node: NodeId) =>
     without(connected, node).every((other) => areConnected(node, other));
-  const isOwed = connected.length > 0 && [...connected, ...stranded].every(talksToAll);
-  return isOwed ? { connected, stranded } : undefined;
+  const isProgressRequired = connected.length > 0 && [...connected, ...stranded].every(talksToAll);
+  return isProgressRequired ? { connected, stranded } : undefined;
 }

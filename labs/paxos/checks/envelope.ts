@@ -25,7 +25,7 @@ export const REPLICA_SIZES = [
 ] as const;
 
 export const LONGEST_FAULT_MS = 20_000;
-export const LATEST_MESSAGE_MS = 5000;
+export const MESSAGE_DELAY_MS_MAX = 5000;
 export const SLOWEST_FSYNC_MS = 2000;
 /** The most commands that a replica has to catch up on. */
 export const BACKLOG_MAX = 250;
@@ -45,8 +45,8 @@ export const ENVELOPE: Envelope<ValueInput> = {
     partition: {},
     oneWayCut: {},
     loss: {},
-    duplication: { maxMs: LATEST_MESSAGE_MS },
-    delay: { maxMs: LATEST_MESSAGE_MS },
+    duplication: { maxMs: MESSAGE_DELAY_MS_MAX },
+    delay: { maxMs: MESSAGE_DELAY_MS_MAX },
     slowDisk: { maxMs: SLOWEST_FSYNC_MS },
     clockDrift: { minRate: 0.1, maxRate: 3 },
   },

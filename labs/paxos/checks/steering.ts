@@ -35,7 +35,7 @@ export const steering: Steering<PaxosContract> = {
     elect: {
       text: 'completes phase 1 with',
       of: ['r'],
-      partners: ['a'],
+      peers: ['a'],
       isReached: (cluster, { node }) => leadershipOf(cluster, node) !== undefined,
     },
   },

@@ -146,7 +146,7 @@ type LogInput = ValueInput & { readonly operation: 'propose' | 'burst' | 'read' 
 const BURST_COMMANDS_MAX = 60;
 
 /** The tester, if there is one, plays a candidate that reaches some acceptors and then vanishes. */
-function outbidLeader(cluster: PaxosCluster, draw: Draw): undefined {
+function preemptLeader(cluster: PaxosCluster, draw: Draw): undefined {
   if (!cluster.nodes.includes('t1')) return;
   const { acceptors, highestBallot } = ledgerOf(cluster);
   const higher = ballot(highestBallot.round + draw.pick([1, 1, 100]));
@@ -180,7 +180,7 @@ const replicaSwarm =
       clauses: [clause.replies, clause.election, ...clauses],
       operate: (cluster, input, draw) =>
         input.operation === 'outbid'
-          ? outbidLeader(cluster, draw)
+          ? preemptLeader(cluster, draw)
           : callReplicas(cluster, input, draw),
       targets: (cluster) => leaders(cluster),
       groups: (cluster) => [ledgerOf(cluster).acceptors, ledgerOf(cluster).replicas],

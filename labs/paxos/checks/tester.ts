@@ -94,7 +94,7 @@ export function sendAndWait(
 
 /**
  * Waits until these acceptors have answered all that has reached them. After a pause or a slow
- * disk there can be a long queue, and no progress is owed until it is gone.
+ * disk there can be a long queue, and no progress is required until it is gone.
  */
 export function expectAllAnswered(cluster: PaxosCluster, acceptors: readonly NodeId[]): void {
   for (const [node, traffic] of trafficOf(cluster)) {

@@ -6,7 +6,7 @@ import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import {
   crashAtEachProposal,
   OUTAGE_MS,
-  outbidEachBallot,
+  preemptEachBallot,
   slowDownMessages,
   withholdMajority,
 } from '../checks/adversaries.ts';
@@ -22,7 +22,10 @@ import type { PaxosContract } from '../checks/types.ts';
 import { newValue, PROGRESS_TIMEOUT_MS } from '../checks/workload.ts';
 import { formatBallot } from '../feedback/format.ts';
 
-/** The ballots of an older and a newer proposal. Neither rounds, names nor text order both pairs. */
+/**
+ * The ballots of an older and a newer proposal. Comparing only rounds, only names, or strings gets
+ * one pair wrong.
+ */
 const BALLOT_PAIRS = [
   [ballot(2, 't0'), ballot(2, 't1')],
   [ballot(9, 't1'), ballot(10, 't0')],
@@ -178,7 +181,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     seeds: { test: 6, grade: 18 },
     lookAt: 'which counts outlive an attempt?',
     run(cluster) {
-      outbidEachBallot(cluster, cluster.ids.p1);
+      preemptEachBallot(cluster, cluster.ids.p1);
       expectDecided(cluster, cluster.ids.p1);
     },
   },

@@ -16,7 +16,7 @@ import {
   stableLeader,
 } from '../checks/commands.ts';
 import { DISK_BYTES_MAX } from '../checks/disks.ts';
-import { LATEST_MESSAGE_MS } from '../checks/envelope.ts';
+import { MESSAGE_DELAY_MS_MAX } from '../checks/envelope.ts';
 import { elect, expectOneLeader, leaders } from '../checks/leaders.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
@@ -32,7 +32,7 @@ import {
 } from '../checks/workload.ts';
 
 /** Commands that are easily taken for a no-op, for a repetition, or for something other than text. */
-const ODD_COMMANDS = ['', 'null', '0', 'twice', 'twice', '__proto__', '{"é":\n"😀"}'];
+const EDGE_CASE_COMMANDS = ['', 'null', '0', 'twice', 'twice', '__proto__', '{"é":\n"😀"}'];
 
 /** Gives a leader two commands, and drops the accepts of the first for a time. Returns the second. */
 function leaveGap(cluster: PaxosCluster, leader: NodeId, forMs: number): string {
@@ -51,16 +51,16 @@ function hearLateFromOldLeader(cluster: PaxosCluster): void {
   const old = stableLeader(cluster);
   const lost = drawValue(cluster);
   cluster.filter((m) => {
-    if (m.from === old && m.to.startsWith('r')) return { duplicateAfterMs: LATEST_MESSAGE_MS };
+    if (m.from === old && m.to.startsWith('r')) return { duplicateAfterMs: MESSAGE_DELAY_MS_MAX };
     return m.method === 'accept' && m.args?.value === lost ? 'drop' : undefined;
   });
   cluster.note(
-    `messages of ${old} to replicas arrive again after ${LATEST_MESSAGE_MS} ms; each accept of ${lost} is lost`,
+    `messages of ${old} to replicas arrive again after ${MESSAGE_DELAY_MS_MAX} ms; each accept of ${lost} is lost`,
   );
   cluster.run(300);
   cluster.crash(old);
   propose(cluster, elect(cluster), lost);
-  cluster.run(LATEST_MESSAGE_MS + 2000);
+  cluster.run(MESSAGE_DELAY_MS_MAX + 2000);
   for (const node of leaders(cluster)) propose(cluster, node);
   stopDropping(cluster);
 }
@@ -93,7 +93,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
       for (let i = 0; i < 5; i++) expectApplied(cluster, propose(cluster, leader));
       for (const follower of without(ledgerOf(cluster).replicas, leader))
         propose(cluster, follower);
-      for (const command of [...ODD_COMMANDS, drawValue(cluster, DISK_BYTES_MAX)])
+      for (const command of [...EDGE_CASE_COMMANDS, drawValue(cluster, DISK_BYTES_MAX)])
         propose(cluster, leader, command);
       expectCommandsApplied(cluster);
     },

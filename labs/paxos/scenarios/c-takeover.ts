@@ -6,7 +6,7 @@ import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
   OUTAGE_MS,
-  outbidEachBallot,
+  preemptEachBallot,
   slowDownMessages,
   withholdMajority,
 } from '../checks/adversaries.ts';
@@ -34,7 +34,7 @@ const followersOf = (cluster: PaxosCluster, leader: NodeId) =>
  * Leaves one slot for each way in which three acceptors can hold no proposal, or one of three
  * ballots. Among the values are no-ops and empty commands.
  */
-function leaveAllReports(cluster: PaxosCluster, acceptors: readonly NodeId[]): void {
+function preloadAllProposalCombinations(cluster: PaxosCluster, acceptors: readonly NodeId[]): void {
   const ballots = [ballot(9), ballot(10, 't0'), ballot(10)];
   const choices = ballots.length + 1;
   const slots = Array.from({ length: choices ** acceptors.length }, (_, slot) => slot);
@@ -175,7 +175,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     run(cluster) {
       const { r1, a1, a2, a3, a4, a5 } = cluster.ids;
       for (const node of [r1, a4, a5]) cluster.absent(node);
-      leaveAllReports(cluster, [a1, a2, a3]);
+      preloadAllProposalCombinations(cluster, [a1, a2, a3]);
       const high = ballot(cluster.draw.int(50_000, 90_000));
       for (const node of [a1, a2, a3]) {
         sendAndWait(cluster, node, prepare(high));
@@ -196,7 +196,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     lookAt: 'which counts outlive a campaign?',
     run(cluster) {
       completeOldCampaign(cluster);
-      outbidEachBallot(cluster, cluster.ids.r1);
+      preemptEachBallot(cluster, cluster.ids.r1);
       commit(cluster);
     },
   },

@@ -1,4 +1,4 @@
-/** Part D. Replicas keep the log, so that acceptors need not. */
+/** Part D. Log compaction: replicas persist the log, so that acceptors can discard old slots. */
 
 import type { NodeId, Scenario } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
@@ -6,7 +6,7 @@ import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { commit, commitMany, expectApplied, propose, stableLeader } from '../checks/commands.ts';
 import { DISK_BYTES_MAX, expectForgotten, expectLogSurvives } from '../checks/disks.ts';
-import { LATEST_MESSAGE_MS, ONE_ACCEPTOR, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
+import { MESSAGE_DELAY_MS_MAX, ONE_ACCEPTOR, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { elect } from '../checks/leaders.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
@@ -22,7 +22,7 @@ import {
   stopDropping,
 } from '../checks/workload.ts';
 
-/** Five bytes for each of so many slots are more than an acceptor may keep. */
+/** With this many slots, even five bytes per slot exceed an acceptor's disk limit. */
 const LONG_LOG_SLOTS = 420;
 
 /** Gives a leader a command that is as large as an acceptor's disk limit. */
@@ -68,12 +68,14 @@ const MISSED_FORGETS = [
   function repeatAcceptsLate(cluster: PaxosCluster, acceptor: NodeId) {
     const leader = stableLeader(cluster);
     cluster.filter(({ to, method }) =>
-      to === acceptor && method === 'accept' ? { duplicateAfterMs: LATEST_MESSAGE_MS } : undefined,
+      to === acceptor && method === 'accept'
+        ? { duplicateAfterMs: MESSAGE_DELAY_MS_MAX }
+        : undefined,
     );
-    cluster.note(`each accept to ${acceptor} arrives again after ${LATEST_MESSAGE_MS} ms`);
+    cluster.note(`each accept to ${acceptor} arrives again after ${MESSAGE_DELAY_MS_MAX} ms`);
     commitLargeCommands(cluster, leader);
     cluster.filter(undefined);
-    cluster.run(LATEST_MESSAGE_MS + 100);
+    cluster.run(MESSAGE_DELAY_MS_MAX + 100);
   },
 ] as const;
 

@@ -1,5 +1,5 @@
 /** An acceptor (§2.2). It only answers, and never calls anybody. */
-import { type Ballot, type Context, type Memory, NO_BALLOT } from './contract.ts';
+import { type Ballot, type Context, NO_BALLOT, type StableStorage } from './contract.ts';
 
 /** What survives a crash. TODO(A): everything that a reply has told. */
 interface Saved {
@@ -7,7 +7,7 @@ interface Saved {
 }
 
 export default class Acceptor {
-  constructor(node: Context, memory: Memory<Saved>) {
+  constructor(node: Context, memory: StableStorage<Saved>) {
     const saved = memory.found ?? { promised: NO_BALLOT };
 
     // A handler may be async. While it waits, other requests come in.

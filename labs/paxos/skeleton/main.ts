@@ -7,10 +7,10 @@ import Acceptor from './acceptor.ts';
 import {
   type AcceptorRpcs,
   type Context,
-  type Memory,
   NO_BALLOT,
   type ProposerLike,
   type ReplicaLike,
+  type StableStorage,
 } from './contract.ts';
 import { openMemory } from './memory.ts';
 import Proposer from './proposer.ts';
@@ -18,7 +18,7 @@ import Replica from './replica.ts';
 
 /** Each class has messages and a memory of its own type. */
 async function make<Made, Node, Saved>(
-  Class: new (node: Node, memory: Memory<Saved>) => Made,
+  Class: new (node: Node, memory: StableStorage<Saved>) => Made,
   node: { readonly disk: Disk },
 ): Promise<Made> {
   return new Class(node as Node, await openMemory(node.disk));

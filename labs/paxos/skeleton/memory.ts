@@ -1,8 +1,8 @@
 /** A value on the disk that is replaced as a whole. This file is given. You do not change it. */
 import type { Disk } from 'faultlab/node';
-import type { Memory } from './contract.ts';
+import type { StableStorage } from './contract.ts';
 
-export async function openMemory<Saved>(disk: Disk): Promise<Memory<Saved>> {
+export async function openMemory<Saved>(disk: Disk): Promise<StableStorage<Saved>> {
   const text = await disk.read('memory');
   let last = Promise.resolve();
   /** What the next write will take. Saves that come during one write share the next. */

@@ -3,15 +3,15 @@ import { RpcError, sleep } from 'faultlab/node';
 import {
   acceptorsIn,
   type Context,
-  type Memory,
   type ProposerLike,
+  type StableStorage,
   type Value,
 } from './contract.ts';
 
 export default class Proposer implements ProposerLike {
   readonly #node: Context;
 
-  constructor(node: Context, _memory: Memory<unknown>) {
+  constructor(node: Context, _memory: StableStorage<unknown>) {
     this.#node = node;
   }
 

@@ -2,12 +2,12 @@
 import type { NodeContext } from 'faultlab/node';
 import {
   type AcceptorRpcs,
-  type Memory,
   NO_BALLOT,
   type Outputs,
   type ReplicaLike,
   type ReplicaState,
   replicasIn,
+  type StableStorage,
 } from './contract.ts';
 
 /** The messages between replicas are yours to decide. This one is an example. */
@@ -16,7 +16,7 @@ interface Rpcs extends AcceptorRpcs {
 }
 
 export default class Replica implements ReplicaLike {
-  constructor(node: NodeContext<Rpcs, Outputs>, _memory: Memory<unknown>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, _memory: StableStorage<unknown>) {
     node.serve('hello', ({ text }, from) => {
       node.log(from, 'says', text);
       return null;

@@ -1,4 +1,4 @@
-/** All that may happen to a shop and its bank. */
+/** The cluster size, faults and inputs under which the contract must hold. */
 import type { Envelope } from 'faultlab';
 
 export const envelope: Envelope<{ customer: string; dollars: number }> = {

@@ -1,4 +1,4 @@
-/** Payments in words. */
+/** Formats payments and their messages for traces and evidence. */
 import type { MessageFormattersOf, OutputFormattersOf } from 'faultlab';
 import type { PaymentsContract } from '../checks/types.ts';
 import type { Payment } from '../contract.ts';
@@ -9,7 +9,7 @@ export const formatPayment = (payment?: Partial<Payment> | null) =>
 
 export const times = (count: number) => ['0 times', 'once', 'twice'][count] ?? `${count} times`;
 
-/** The end of a key is what differs most, also in a key that counts. */
+/** Shows the end of a long key, which varies most, even if the key is based on a counter. */
 function formatKey({ key }: Payment): string {
   if (key === undefined) return '';
   const text = String(key);

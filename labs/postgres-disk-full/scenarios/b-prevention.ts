@@ -144,7 +144,7 @@ async function expectAlarms(drill: Drill, wanted: readonly Alarm[], when: string
   });
 }
 
-/** Any cause is right just below the limit, where even the lag of n2 can be more than is missing. */
+/** Accepts any cause: just below the threshold, even the lag of n2 can exceed the shortfall. */
 async function expectSomeAlarm(drill: Drill): Promise<void> {
   const got = await callAlarms(drill);
   drill.expect(Array.isArray(got) && got.length === 1, {

@@ -1,4 +1,4 @@
-/** Part B: compares what `transact` says has become of a transaction with what the lists hold. */
+/** Part B: checks the outcome that `transact` reports against the contents of the table `lists`. */
 import { type Drill, SqlError } from 'faultlab';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
@@ -7,7 +7,10 @@ const STEPS_MAX = 12;
 /** Above the keys and the values of the load. */
 const FIRST_KEY = 1000;
 
-/** Statements of their own share the grader's connection, which must stay. */
+/**
+ * Terminates only the runbook's sessions. One-off statements share the grader's connection, which
+ * must stay open.
+ */
 const END_SESSIONS = `SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity
   WHERE application_name = 'runbook'`;
 
@@ -22,7 +25,7 @@ interface Append {
   readonly outcome: ReturnType<typeof outcomeOf>;
 }
 
-export function expectTrueOutcome(
+export function expectAccurateOutcome(
   drill: Drill,
   { key, value, outcome }: Append,
   items: readonly unknown[],
@@ -50,7 +53,7 @@ export function expectTrueOutcome(
 }
 
 /** Ends the sessions before each statement of a transaction in turn, and then before each reply. */
-export async function expectTrueAtEachStep(drill: Drill): Promise<void> {
+export async function expectAtomicAtEachStep(drill: Drill): Promise<void> {
   let key = FIRST_KEY;
   for (const loses of ['statement', 'reply'] as const) {
     for (let step = 1, wasInjected = true; wasInjected && step <= STEPS_MAX; step++) {
@@ -89,7 +92,7 @@ async function expectAllOrNothing(drill: Drill, key: number): Promise<void> {
     [key],
   );
   const items = row?.items ?? [];
-  for (const value of values) expectTrueOutcome(drill, { key, value, outcome }, items);
+  for (const value of values) expectAccurateOutcome(drill, { key, value, outcome }, items);
   drill.expect(items.length === 0 || items.join() === values.join(), {
     ruleId: 'not-serializable',
     rule: 'A transaction happens as a whole, or not at all (handout, The contract)',

@@ -1,6 +1,6 @@
 /** Part B: transactions under load, judged by their history. */
 import { type Drill, type History, judgeHistory, type ServerScenario, sleep } from 'faultlab';
-import { expectTrueAtEachStep, expectTrueOutcome, outcomeOf } from '../checks/outcomes.ts';
+import { expectAccurateOutcome, expectAtomicAtEachStep, outcomeOf } from '../checks/outcomes.ts';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
 type Transaction = readonly ListOperation[];
@@ -19,13 +19,17 @@ interface Load {
   readonly keys: number;
 }
 
-type Perform = (operations: Transaction) => Promise<TransactionEnd>;
+type TransactionRunner = (operations: Transaction) => Promise<TransactionEnd>;
 
 /**
  * Records the history of clients that read two lists and append to one of them, so that each may
  * miss what another writes.
  */
-async function record(drill: Drill, load: Load, perform: Perform): Promise<RecordedTransaction[]> {
+async function record(
+  drill: Drill,
+  load: Load,
+  perform: TransactionRunner,
+): Promise<RecordedTransaction[]> {
   const history: RecordedTransaction[] = [];
   let next = 1;
   const client = async (name: string, number: number) => {
@@ -68,7 +72,7 @@ async function record(drill: Drill, load: Load, perform: Perform): Promise<Recor
  * anomalies.
  */
 const performAtLevel =
-  (drill: Drill, level: string): Perform =>
+  (drill: Drill, level: string): TransactionRunner =>
   async (operations) => {
     const session = await drill.cluster.primary.connect('careless');
     try {
@@ -120,17 +124,17 @@ function checkHistory(drill: Drill, history: readonly RecordedTransaction[]) {
  * Checks that the reported outcomes are true. The checker would find these errors too, but would
  * report them as isolation anomalies.
  */
-function expectTrueAnswers(drill: Drill, history: readonly RecordedTransaction[]): void {
+function expectAccurateOutcomes(drill: Drill, history: readonly RecordedTransaction[]): void {
   const finalItems = history.at(-1)?.output?.flatMap(([, , items]) => items) ?? [];
   for (const { input, outcome } of history) {
     for (const [f, key, value] of input) {
-      if (f === 'append') expectTrueOutcome(drill, { key, value, outcome }, finalItems);
+      if (f === 'append') expectAccurateOutcome(drill, { key, value, outcome }, finalItems);
     }
   }
 }
 
 function expectSerializable(drill: Drill, history: readonly RecordedTransaction[]): void {
-  expectTrueAnswers(drill, history);
+  expectAccurateOutcomes(drill, history);
   const { verdict, summary, lines: picture } = checkHistory(drill, history);
   drill.expect(verdict !== 'violated', {
     ruleId: 'not-serializable',
@@ -150,13 +154,13 @@ function expectSerializable(drill: Drill, history: readonly RecordedTransaction[
 }
 
 /** A transaction without the results of its reads. */
-const formOf = (operations: Transaction) =>
+const withoutReadResults = (operations: Transaction) =>
   JSON.stringify(
     operations.map((operation) => (operation?.[0] === 'r' ? operation[1] : operation)),
   );
 
 const performBySubmission =
-  (drill: Drill): Perform =>
+  (drill: Drill): TransactionRunner =>
   async (operations) => {
     const ended = await drill.call<TransactionEnd>('transact', [operations]);
     const isValid = Array.isArray(ended) || ended === 'aborted' || ended === 'unknown';
@@ -167,12 +171,15 @@ const performBySubmission =
       evidence: `transact returned ${JSON.stringify(ended)}`,
       lookAt: 'what has become of the transaction?',
     });
-    drill.expect(typeof ended === 'string' || formOf(ended) === formOf(operations), {
-      ruleId: 'not-as-asked',
-      rule: 'Operations are performed, and returned, in the order given (handout, The contract)',
-      evidence: `for ${JSON.stringify(operations)} transact returned ${JSON.stringify(ended)}`,
-      lookAt: 'which operations does transact return, also after an attempt that has failed?',
-    });
+    drill.expect(
+      typeof ended === 'string' || withoutReadResults(ended) === withoutReadResults(operations),
+      {
+        ruleId: 'not-as-asked',
+        rule: 'Operations are performed, and returned, in the order given (handout, The contract)',
+        evidence: `for ${JSON.stringify(operations)} transact returned ${JSON.stringify(ended)}`,
+        lookAt: 'which operations does transact return, also after an attempt that has failed?',
+      },
+    );
     return ended;
   };
 
@@ -258,7 +265,7 @@ const atMostOnce: ServerScenario = {
     drill.note(`an administrator has ended ${ended} sessions`);
     expectSerializable(drill, history);
     drill.cluster.links.heal();
-    await expectTrueAtEachStep(drill);
+    await expectAtomicAtEachStep(drill);
   },
 };
 

@@ -1,5 +1,6 @@
 /**
- * B4: transactions of the shapes that the load of B1 to B3 does not have, one case after the other.
+ * B4: cases that the workload of B1 to B3 does not cover: reading own writes, a deadlock, long
+ * readers and the read-only anomaly.
  */
 import { type Drill, type ServerScenario, sleep } from 'faultlab';
 import type { ListOperation, TransactionEnd } from '../contract.ts';

@@ -84,7 +84,7 @@ export async function injectLag(drill: Drill, cause: Cause, standby: PgServer): 
     drill.cluster.links.shape('n1', standby.name, { kbPerSecond: 40 });
   } else if (cause === 'query conflict') {
     await standby.configure({ max_standby_streaming_delay: '-1' });
-    await forgetTransaction(drill, standby);
+    await leaveTransactionOpen(drill, standby);
     // Until then, a reader that begins would be in the way as well.
     await drill.assume(`replay on ${standby.name} to wait for a reader`, async () => {
       const [startup] = await standby.sql<{ waits: string | null }>(
@@ -97,7 +97,7 @@ export async function injectLag(drill: Drill, cause: Cause, standby: PgServer): 
 }
 
 /** Leaves a transaction open on a standby after it has read, and returns the pid of its session. */
-export async function forgetTransaction(drill: Drill, standby: PgServer): Promise<number> {
+export async function leaveTransactionOpen(drill: Drill, standby: PgServer): Promise<number> {
   const session = await standby.connect('forgotten shell');
   await session.query('BEGIN ISOLATION LEVEL REPEATABLE READ');
   await session.query('SELECT sum(balance) FROM accounts');

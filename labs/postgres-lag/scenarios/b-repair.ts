@@ -4,9 +4,9 @@ import {
   CLUSTER,
   createTables,
   endOfWal,
-  forgetTransaction,
   hasReplayed,
   injectLag,
+  leaveTransactionOpen,
   waitForLag,
   waitForStandbys,
   writeWal,
@@ -145,7 +145,7 @@ const forgottenTransaction: ServerScenario = {
     await running;
     await report.close();
 
-    const pid = await forgetTransaction(drill, lagging);
+    const pid = await leaveTransactionOpen(drill, lagging);
     drill.note(`${lagging.name}: somebody forgets a transaction again`);
     await writeWal(drill, 300);
     const [held] = await primary.sql<{ held: number }>(

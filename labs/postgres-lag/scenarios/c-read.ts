@@ -1,4 +1,4 @@
-/** Part C: reads from standbys that never show less than was promised. */
+/** Part C: read-your-writes consistency for reads from standbys. */
 import { type Drill, type ServerScenario, SqlError } from 'faultlab';
 import { CLUSTER, createTables, endOfWal, waitForStandbys } from '../checks/faults.ts';
 

@@ -1,4 +1,4 @@
-/** The beginning of each scenario that judges `configure`. */
+/** The shared setup of the scenarios that test `configure`. */
 import {
   awaitCycles,
   CALL,
@@ -11,7 +11,10 @@ import { expectWrites, startClient } from './writes.ts';
 
 const TIMERS = ['ttl', 'loop_wait', 'retry_timeout'];
 
-/** Calls `configure`, and waits until Patroni has applied it. A synchronous replica comes first. */
+/**
+ * Calls `configure`, and waits until Patroni has applied it. The returned `replicas` list a
+ * synchronous one first.
+ */
 export async function configureCluster(drill: PatroniDrill) {
   const { dcs, firstLeader } = drill.cluster;
   const workload = await startClient(drill, firstLeader);

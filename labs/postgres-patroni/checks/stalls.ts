@@ -1,4 +1,7 @@
-/** On a starved machine, a primary loses a healthy etcd. What follows is not the submission's fault. */
+/**
+ * Detects demotions caused by an overloaded host, where a primary times out on a healthy etcd. The
+ * failures that follow are not the submission's fault.
+ */
 import type { ServerScenario } from 'faultlab';
 import type { PatroniDrill } from './cluster.ts';
 

@@ -1,9 +1,7 @@
 /** Steps and checks that the failover scenarios share. */
 import { type Drill, lsnToBytes, type PgServer, type Workload } from 'faultlab';
 
-/**
- * A standby that is behind finds its WAL on the new primary, however soon that makes a checkpoint.
- */
+/** Keeps enough WAL for a lagging standby, even if the new primary checkpoints at once. */
 export const CLUSTER = { settings: { wal_keep_size: '32MB' } };
 
 /** WAL that a standby has received and flushed. */

@@ -1,4 +1,7 @@
-/** Part A: the primary is gone. Who has the data? */
+/**
+ * Part A: after the loss of the primary, the standby with the most WAL on its timeline must be
+ * promoted.
+ */
 import type { Drill, PgServer, ServerScenario } from 'faultlab';
 import {
   CLUSTER,

@@ -1,4 +1,4 @@
-/** Part B: what does "committed" mean? */
+/** Part B: the client must report each write correctly as `ok`, `fail` or `unknown`. */
 import { type Drill, type ServerScenario, sleep } from 'faultlab';
 import type { Outcome } from '../contract.ts';
 

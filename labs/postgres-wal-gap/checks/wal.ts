@@ -1,4 +1,4 @@
-/** What the scenarios of this lab share: WAL that is written, recycled, kept and replayed. */
+/** Shared steps and checks for writing, recycling, retaining and replaying WAL. */
 import type { Drill, PgServer } from 'faultlab';
 
 /** The limit of the primary's `pg_wal`. */
@@ -153,14 +153,14 @@ export async function lastLogLine(node: PgServer): Promise<string> {
   return (await node.logTail(1)).replace(/^.*?\] /, '').replaceAll(/\s+/g, ' ');
 }
 
-export interface Identity {
+export interface ServerIdentity {
   readonly systemId: string;
   readonly startedAt: Date;
 }
 
 /** The database and the start time of a server, which show whether it was rebuilt or restarted. */
-export async function identityOf(node: PgServer): Promise<Identity> {
-  const [row] = await node.sql<Identity>(
+export async function identityOf(node: PgServer): Promise<ServerIdentity> {
+  const [row] = await node.sql<ServerIdentity>(
     'SELECT system_identifier::text AS "systemId", pg_postmaster_start_time() AS "startedAt" FROM pg_control_system()',
   );
   if (row === undefined) throw new Error(`${node.name} did not say who it is`);
@@ -171,7 +171,7 @@ export async function identityOf(node: PgServer): Promise<Identity> {
 export async function expectNotRestarted(
   drill: Drill,
   node: PgServer,
-  before: Identity,
+  before: ServerIdentity,
   role: 'primary' | 'standby',
 ): Promise<void> {
   const isUp = await node.isRunning();

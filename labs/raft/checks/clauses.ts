@@ -7,9 +7,9 @@ import type { NodeId, SimulatedClause } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import {
   connectedMajorities,
-  deafNodes,
   nodesWithoutQuorum,
   undisturbedMajority,
+  unreachableNodes,
 } from './connectivity.ts';
 import { BACKLOG_MAX, LONGEST_SNAPSHOT_CHARACTERS } from './envelope.ts';
 import { SILENT_WITHIN_MS } from './invariants/durability.ts';
@@ -157,7 +157,7 @@ export const snapshotsKept: RaftClause = {
 export const campaigns: RaftClause = {
   id: 'no-campaign',
   text: 'A node that does not lead, and hears nobody, asks for votes at least every 3 s.',
-  whileFaulty: (cluster, connectivity) => expectCampaigns(cluster, deafNodes(connectivity)),
+  whileFaulty: (cluster, connectivity) => expectCampaigns(cluster, unreachableNodes(connectivity)),
 };
 
 export const election: RaftClause = {

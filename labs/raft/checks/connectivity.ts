@@ -32,7 +32,7 @@ export const undisturbedMajority = (cluster: RaftCluster, links: Connectivity) =
 const heardBy = (node: NodeId, links: Connectivity) =>
   without(links.running, node).filter((other) => links.reaches(other, node));
 
-export const deafNodes = (links: Connectivity) =>
+export const unreachableNodes = (links: Connectivity) =>
   links.running.filter((node) => heardBy(node, links).length === 0);
 
 export const nodesWithoutQuorum = (cluster: RaftCluster, links: Connectivity) =>

@@ -1,11 +1,14 @@
-/** Who has heard from whom since when. A message counts from its sending, however late it arrives. */
+/**
+ * Tracks which peers a node has heard from since a given moment. Only messages sent after that
+ * moment count, however late earlier ones arrive.
+ */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { membersOf } from './members.ts';
 import { Table } from './table.ts';
 import type { RaftContract, RaftMessage } from './types.ts';
 
-class Contacts {
+class ContactTracker {
   /** The number of the last mark before each message was sent. */
   readonly #sentAfter = new Map<RaftMessage, number>();
   /** By receiver and sender: the highest such number among the messages that have arrived. */
@@ -30,7 +33,7 @@ class Contacts {
   }
 }
 
-const createContacts = () => new Contacts();
+const createContacts = () => new ContactTracker();
 
 export const contactsOf = (run: Pick<InvariantContext, 'state'>) =>
   run.state('raft contacts', createContacts);

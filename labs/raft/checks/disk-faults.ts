@@ -1,7 +1,7 @@
 /**
- * Crosses each operation in which a node writes with each way in which that can go wrong: a crash at
- * one of its writes, fsyncs or replies, or an fsync that fails. All happen in one long run, so that
- * each recovery builds on the files that earlier ones have left.
+ * A test matrix that pairs each operation that writes to disk with each fault: a crash at one of
+ * its writes, fsyncs or replies, or an fsync that fails. All happen in one long run, so that each
+ * recovery builds on the files that earlier ones have left.
  */
 
 import type { NodeId } from 'faultlab';
@@ -22,7 +22,7 @@ export interface DiskOperation {
   /** What the victim is about to do. */
   readonly text: string;
   readonly victim: keyof Roles;
-  /** The type of message with which the victim says that it has done so. */
+  /** The type of message that the victim sends once the operation is done. */
   readonly message: string;
   /** Runs before the fault is armed. */
   prepare?(cluster: RaftCluster, roles: Roles): void;

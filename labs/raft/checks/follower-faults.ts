@@ -17,12 +17,12 @@ export interface FollowerFault {
   begin(cluster: RaftCluster, minority: readonly NodeId[]): void;
 }
 
-type Decision = 'drop' | number | { duplicateAfterMs: number };
+type FilterAction = 'drop' | number | { duplicateAfterMs: number };
 
 /** A fault that filters the messages from or to the minority. */
 const messageFault = (
   text: string,
-  decide: (m: RaftMessage, isInbound: boolean, cluster: RaftCluster) => Decision | undefined,
+  decide: (m: RaftMessage, isInbound: boolean, cluster: RaftCluster) => FilterAction | undefined,
 ): FollowerFault => ({
   text,
   begin: (cluster, minority) =>

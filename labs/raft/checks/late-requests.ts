@@ -1,6 +1,7 @@
 /**
- * Lets old, duplicated and overlapping requests meet each state of a compacted log. The requests are
- * the leader's own, held back by the network, and the invariants judge what the follower makes of them.
+ * Delivers stale, duplicated and overlapping requests to followers in each state of log compaction.
+ * The requests are the leader's own, held back by the network, and the invariants check how the
+ * follower handles them.
  */
 
 import { without } from '../../kit/nodes.ts';

@@ -1,4 +1,7 @@
-/** Checks of who leads: that somebody does, that all follow, and that a leader stays or resigns. */
+/**
+ * Leadership checks: a leader is elected, all nodes follow it, and it stays or steps down as
+ * required.
+ */
 
 import { type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
@@ -96,14 +99,14 @@ export function expectSteadyState(cluster: RaftCluster, watchMs: number): void {
 
 export const LONG_WATCH_MS = 3000;
 
-/** Checks that each of `deaf`, which get no messages, campaigns unless it leads. */
-export function expectCampaigns(cluster: RaftCluster, deaf: readonly NodeId[]): void {
+/** Checks that each of `unreachable`, which get no messages, campaigns unless it leads. */
+export function expectCampaigns(cluster: RaftCluster, unreachable: readonly NodeId[]): void {
   const workload = raft(cluster);
   const sinceMs = cluster.nowMs;
   const isIdle = (node: NodeId) =>
     (MessageHistory.of(cluster)?.campaigns.get(node)?.atMs ?? -1) < sinceMs &&
     workload.state(node)?.role !== 'leader';
-  const waiting = cluster.nodes.length === 1 ? [] : deaf.filter(isIdle);
+  const waiting = cluster.nodes.length === 1 ? [] : unreachable.filter(isIdle);
   if (cluster.runUntil(() => !waiting.some(isIdle), ELECTION_WITHIN_MS)) return;
   const idle = waiting.filter(isIdle);
   cluster.fail({

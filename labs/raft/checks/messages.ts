@@ -1,4 +1,4 @@
-/** What the messages of the contract say about logs. */
+/** Helpers that classify Raft messages and extract log positions from them. */
 
 import type { AppendEntriesArgs, InstallSnapshotArgs, LogIndex, Term } from '../contract.ts';
 import type { RaftMessage } from './types.ts';

@@ -30,22 +30,23 @@ export class NodePromises {
   hasRecovered = false;
   crashedAtMs: number | undefined;
   /** The end of its log, as far as it has shown it since its boot or has made it durable. */
-  #shown: HeldEntry | undefined;
+  #reported: HeldEntry | undefined;
   #durable: HeldEntry | undefined;
   /** The last entry that it has made durable and knows to be committed. */
   #committed: HeldEntry | undefined;
 
   /** An entry that is in its log now. A newer leader may have replaced any but a committed one. */
   get heldEntry(): HeldEntry | undefined {
-    const shown = this.#shown?.leaderTerm === this.newestLeaderTerm ? this.#shown : undefined;
-    if (shown === undefined || this.#committed === undefined) return shown ?? this.#committed;
-    return isBehind(shown, this.#committed) ? this.#committed : shown;
+    const reported =
+      this.#reported?.leaderTerm === this.newestLeaderTerm ? this.#reported : undefined;
+    if (reported === undefined || this.#committed === undefined) return reported ?? this.#committed;
+    return isBehind(reported, this.#committed) ? this.#committed : reported;
   }
 
   recordCrash(atMs: number): void {
     this.crashedAtMs = atMs;
     this.hasRecovered = false;
-    this.#shown = this.#durable;
+    this.#reported = this.#durable;
   }
 
   recordSend(m: RaftMessage, atMs: number): void {
@@ -57,7 +58,7 @@ export class NodePromises {
     if (isLeaderMessage(m)) {
       this.newestLeaderTerm = Math.max(this.newestLeaderTerm, term);
       if (term > (this.vote?.term ?? 0)) this.vote = { term, candidate: m.from, atMs };
-      this.#shown = later(this.#shown, heldEntryOf(m.body, atMs));
+      this.#reported = later(this.#reported, heldEntryOf(m.body, atMs));
     } else if (m.method === 'requestVote' && m.body.voteGranted) {
       this.hasRecovered = true;
       if (m.args.term > (this.vote?.term ?? 0))
@@ -71,7 +72,7 @@ export class NodePromises {
 
   #recordConfirmation(args: AppendEntriesArgs | InstallSnapshotArgs, atMs: number): void {
     const last = heldEntryOf(args, atMs);
-    this.#shown = later(this.#shown, last);
+    this.#reported = later(this.#reported, last);
     // A leader need not count the reply to a heartbeat, which then need not wait for the disk.
     if ('entries' in args && args.entries.length === 0) return;
     this.#durable = later(this.#durable, last);

@@ -7,7 +7,7 @@ import { receivedStateOf } from './received-state.ts';
 import { Table } from './table.ts';
 import type { RaftCluster } from './types.ts';
 
-export interface Accepted {
+export interface AcceptedProposal {
   readonly command: Command;
   readonly index: LogIndex;
   readonly term: Term;
@@ -16,9 +16,9 @@ export interface Accepted {
 
 export class Proposals {
   readonly #cluster: RaftCluster;
-  readonly #byPosition = new Table<Term, LogIndex, Accepted>();
-  readonly #byCommand = new Map<Command, Accepted>();
-  readonly #lastByTerm = new Map<Term, Accepted>();
+  readonly #byPosition = new Table<Term, LogIndex, AcceptedProposal>();
+  readonly #byCommand = new Map<Command, AcceptedProposal>();
+  readonly #lastByTerm = new Map<Term, AcceptedProposal>();
   /** A node without peers and without a disk may apply a command before `propose` returns. */
   #isProposing = false;
 
@@ -30,7 +30,7 @@ export class Proposals {
   }
 
   /** Returns undefined if the node does not lead. */
-  propose(node: NodeId, command: Command): Accepted | undefined {
+  propose(node: NodeId, command: Command): AcceptedProposal | undefined {
     receivedStateOf(this.#cluster).recordProposal(command);
     const role = this.#cluster.inspect(node)?.role;
     this.#isProposing = true;
@@ -53,7 +53,7 @@ export class Proposals {
   }
 
   /** The last command that the leader of a term has accepted. */
-  lastIn(term: Term): Accepted | undefined {
+  lastIn(term: Term): AcceptedProposal | undefined {
     return this.#lastByTerm.get(term);
   }
 

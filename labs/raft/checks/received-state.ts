@@ -1,6 +1,7 @@
 /**
- * What has reached each node, and whether an fsync has begun and ended since. The grader cannot read
- * a submission's files, so this is the most that a node can have, and the most that can be durable.
+ * Tracks the entries, snapshots and vote requests that each node has received, and whether an fsync
+ * has begun and ended since. The grader cannot read a submission's files, so these are upper bounds
+ * on a node's state and on its durable state.
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';

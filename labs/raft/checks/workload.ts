@@ -10,7 +10,7 @@ import type { LogIndex, RaftState } from '../contract.ts';
 import { noLeaderHint, notAppliedHint } from '../feedback/liveness-hints.ts';
 import { formatCommand, nameOf, padded } from './commands.ts';
 import { MessageHistory } from './message-history.ts';
-import { type Accepted, Proposals } from './proposals.ts';
+import { type AcceptedProposal, Proposals } from './proposals.ts';
 import { machinesOf, type StateMachines } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';
 
@@ -85,7 +85,7 @@ export class RaftWorkload {
   }
 
   /** Proposes to one node; undefined when it does not lead. */
-  propose(node: NodeId, command = this.newCommand()): Accepted | undefined {
+  propose(node: NodeId, command = this.newCommand()): AcceptedProposal | undefined {
     return this.#proposals.propose(node, command);
   }
 
@@ -108,11 +108,11 @@ export class RaftWorkload {
    */
   commit(
     options: { nodes?: readonly NodeId[]; on?: readonly NodeId[]; withinMs?: number } = {},
-  ): Accepted {
+  ): AcceptedProposal {
     const { nodes = this.#cluster.nodes, on = nodes, withinMs = COMMIT_WITHIN_MS } = options;
     const sinceMs = this.#cluster.nowMs;
     const leftMs = () => Math.max(1, sinceMs + withinMs - this.#cluster.nowMs);
-    let lastAttempt: Accepted | undefined;
+    let lastAttempt: AcceptedProposal | undefined;
     while (this.#cluster.nowMs < sinceMs + withinMs) {
       const attempt = this.propose(this.elect(nodes, leftMs()));
       if (attempt === undefined) {
@@ -151,7 +151,11 @@ export class RaftWorkload {
     return state?.role === 'leader' && state.term === term;
   }
 
-  #failWithoutCommit(attempt: Accepted | undefined, on: readonly NodeId[], sinceMs: number): never {
+  #failWithoutCommit(
+    attempt: AcceptedProposal | undefined,
+    on: readonly NodeId[],
+    sinceMs: number,
+  ): never {
     const index = attempt?.index ?? Number.POSITIVE_INFINITY;
     const isCommitted = this.#cluster.nodes.some((node) => this.appliedUpTo(node) >= index);
     const appliedOn = on.filter((node) => this.appliedUpTo(node) >= index);

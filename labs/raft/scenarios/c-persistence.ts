@@ -163,7 +163,7 @@ function failFsyncDuringCampaign(cluster: RaftCluster): void {
     `${node} hears no leader during an fsync, and the replies to its campaigns are late`,
   );
   cluster.run(3500);
-  // Nor may a leader, which it hears for a while and then loses.
+  // The node must also stay silent when it hears a leader for a while and then loses contact.
   cluster.filter(undefined);
   cluster.restart(leader);
   workload.commit({ nodes: without(cluster.nodes, node), withinMs: 6000 });

@@ -381,25 +381,27 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       const workload = raft(cluster);
       const { leader } = workload.commit();
       const term = workload.termOf(leader);
-      const deaf = firstFollowerOf(cluster, leader);
+      const cutOffFollower = firstFollowerOf(cluster, leader);
       cluster.run(300);
       cluster.filter((m) =>
-        m.method === 'appendEntries' && m.from === leader && m.to === deaf ? 'drop' : undefined,
+        m.method === 'appendEntries' && m.from === leader && m.to === cutOffFollower
+          ? 'drop'
+          : undefined,
       );
       cluster.run(3000);
-      const rest = without(cluster.nodes, deaf);
+      const rest = without(cluster.nodes, cutOffFollower);
       const currentTerm = workload.termOf(workload.elect());
       cluster.expect(currentTerm === term && workload.leader(rest) === leader, {
         ruleId: 'disturbed',
         rule: 'A node that does not hear a working leader does not depose it (thesis §4.2.3, §9.6)',
-        evidence: `${leader} led term ${term}; 3 s after its heartbeats to ${deaf} began to get lost: ${workload.describe()}`,
+        evidence: `${leader} led term ${term}; 3 s after its heartbeats to ${cutOffFollower} began to get lost: ${workload.describe()}`,
       });
       workload.commit({ nodes: rest });
       if (!usesPreVote(cluster)) return;
       // If the node has raised its term meanwhile, its first reply deposes the leader.
       cluster.filter(undefined);
       workload.commit();
-      expectUndisturbed(cluster, { leader, term }, `${deaf} got no heartbeats for 3 s`);
+      expectUndisturbed(cluster, { leader, term }, `${cutOffFollower} got no heartbeats for 3 s`);
     },
   },
   {

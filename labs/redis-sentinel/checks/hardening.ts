@@ -15,7 +15,10 @@ async function hardeningOf(server: RedisServer) {
   };
 }
 
-/** Stands in for `harden` where a person may do the repair, so that there is no submission. */
+/**
+ * Does the work of `harden` in scenarios that can be repaired by hand, where there may be no
+ * submission to call.
+ */
 export async function hardenServers(drill: RedisDrill): Promise<void> {
   for (const server of drill.cluster.servers) {
     await server.command('CONFIG', 'SET', 'min-replicas-to-write', 1);

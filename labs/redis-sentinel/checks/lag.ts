@@ -1,6 +1,6 @@
 /**
- * The lag of B3. It ends only for a runbook that waits for its end, or after a promotion, so no
- * `sleep` can stand in for a comparison of offsets.
+ * Controls the replication lag in B3. The lag ends only when the runbook polls or blocks on it, or
+ * after a promotion, so no `sleep` can stand in for a comparison of offsets.
  */
 import { fieldsOf, MASTER_NAME, type Workload } from 'faultlab';
 import type { InterceptedRequest } from '../../kit/redis.ts';

@@ -35,10 +35,10 @@ class AcknowledgementTracker {
   /** The highest index that was delivered to each replica. */
   readonly #highestDelivered = new Map<NodeId, LogIndex>();
   /** The last event on each replica that could explain a loss. */
-  readonly #lastHazard = new Map<NodeId, { readonly what: string; readonly atMs: number }>();
+  readonly #lastPossibleCause = new Map<NodeId, { readonly what: string; readonly atMs: number }>();
   isAsync = false;
   /** Called with a replica that has just answered a request that was old or did not fit. */
-  onSuspect: (node: NodeId) => void = () => {};
+  onPossibleLoss: (node: NodeId) => void = () => {};
 
   noteSent({ method, body }: RequestOf<LogMethod>): void {
     if (method !== 'append') return;
@@ -66,7 +66,7 @@ class AcknowledgementTracker {
     const indexRange =
       !first || first === last ? `${last.index}` : `${first.index} to ${last.index}`;
     const what = `${method === 'install' ? 'a snapshot' : 'an append'} of index ${indexRange} had come late, or again`;
-    this.#lastHazard.set(to, { what, atMs });
+    this.#lastPossibleCause.set(to, { what, atMs });
   }
 
   noteReply(message: ReplyOf<LogMethod>, atMs: number): void {
@@ -76,14 +76,15 @@ class AcknowledgementTracker {
     if (message.method === 'install' && this.isAsync) return;
     const end = endOf(message).index;
     const before = this.#acks.get(from);
-    if (message.method === 'install' || !body.ok || end < (before?.end ?? 0)) this.onSuspect(from);
+    if (message.method === 'install' || !body.ok || end < (before?.end ?? 0))
+      this.onPossibleLoss(from);
     if (!body.ok) return;
     if (before && (before.epoch > epoch || (before.epoch === epoch && before.end >= end))) return;
     this.#acks.set(from, { epoch, end, atMs });
   }
 
   noteCrash(node: NodeId, atMs: number): void {
-    this.#lastHazard.set(node, { what: 'it had crashed', atMs });
+    this.#lastPossibleCause.set(node, { what: 'it had crashed', atMs });
   }
 
   /** Reads a replica's values and checks that they include all that it has acknowledged. */
@@ -98,14 +99,15 @@ class AcknowledgementTracker {
       if (lost === undefined) return;
       const { key, index } = lost;
       const found = key !== null && values[key];
-      const last = this.#lastHazard.get(node);
-      const hazard = last && last.atMs >= ack.atMs - DUPLICATE_WITHIN_MS ? last.what : undefined;
+      const last = this.#lastPossibleCause.get(node);
+      const possibleCause =
+        last && last.atMs >= ack.atMs - DUPLICATE_WITHIN_MS ? last.what : undefined;
       cluster.fail({
         kind: 'safety',
         ruleId: 'copy-forgotten',
         rule: 'A follower that has said ok has the log of the primary up to there, durably (contract, AppendReply)',
-        evidence: `at ${formatSeconds(ack.atMs)} ${node} said that it had index ${ack.end} (epoch ${ack.epoch}); at ${formatSeconds(cluster.nowMs)} it no longer had ${key}=${lost.value} (index ${index}), but ${found ? `${found}, an older value` : 'nothing there'}${hazard === undefined ? '' : `; ${hazard}`}`,
-        lookAt: hazard?.endsWith('again')
+        evidence: `at ${formatSeconds(ack.atMs)} ${node} said that it had index ${ack.end} (epoch ${ack.epoch}); at ${formatSeconds(cluster.nowMs)} it no longer had ${key}=${lost.value} (index ${index}), but ${found ? `${found}, an older value` : 'nothing there'}${possibleCause === undefined ? '' : `; ${possibleCause}`}`,
+        lookAt: possibleCause?.endsWith('again')
           ? 'what does a follower do with what it has already, and with what follows that?'
           : 'where was this entry when the follower said ok, and what has become of it since?',
       });
@@ -155,6 +157,6 @@ export function trackAcknowledgements(): Invariant<ReplicatedKvContract> {
 export function watchAcknowledgedEntries(cluster: Cluster<ReplicatedKvContract>): void {
   const tracker = trackerOf(cluster);
   const check = (node: NodeId) => cluster.after(0, () => tracker.expectRetained(cluster, node));
-  tracker.onSuspect = check;
+  tracker.onPossibleLoss = check;
   cluster.onBoot(check);
 }

@@ -1,4 +1,7 @@
-/** The invariants learn the first view from `configure`, which a student's scenario may omit. */
+/**
+ * Sets a default replication mode. The invariants learn the first view from `configure`, which a
+ * student's scenario may omit.
+ */
 import type { Cluster } from 'faultlab';
 import { VIEW_SERVICE } from '../contract.ts';
 import type { ReplicatedKvContract } from './types.ts';

@@ -7,7 +7,7 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import type { Entry, Epoch, LogIndex, Place, PutArgs, PutReply } from '../contract.ts';
+import type { Entry, Epoch, LogIndex, LogPosition, PutArgs, PutReply } from '../contract.ts';
 import type { EmitArguments, Message, ReplicatedKvContract } from './types.ts';
 
 /** The time at which a node first received everything up to `upTo`, an index or an epoch. */
@@ -129,7 +129,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
     );
   }
 
-  #checkCopy(from: NodeId, last: Place | undefined, context: InvariantContext): void {
+  #checkCopy(from: NodeId, last: LogPosition | undefined, context: InvariantContext): void {
     // A former primary wrote its own entries without receiving them in a message.
     if (!last?.index || this.#primaries.get(last.epoch) === from) return;
     const asEntryMs = this.#entryArrivals.get(from)?.get(entryId(last));
@@ -189,6 +189,6 @@ const firstArrivalMs = (arrivals: readonly Arrival[] | undefined, target: number
   arrivals?.find(({ upTo }) => upTo >= target)?.atMs;
 
 const formatPut = ({ key, value }: PutArgs) => `${key}=${value}`;
-const entryId = ({ index, epoch }: Place) => `${index} ${epoch}`;
+const entryId = ({ index, epoch }: LogPosition) => `${index} ${epoch}`;
 
 export const fsyncBeforeAck = (): Invariant<ReplicatedKvContract> => new FsyncInvariant();

@@ -5,26 +5,26 @@
  */
 import type { Cluster, Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import type { Entry, LogIndex, Place, PutArgs, Snapshot } from '../contract.ts';
+import type { Entry, LogIndex, LogPosition, PutArgs, Snapshot } from '../contract.ts';
 import { formatPair } from './keys.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
 type Values = Readonly<Record<string, string>>;
 
-interface Link {
+interface LinkedEntry {
   readonly entry: Entry;
   /** The position of the entry before it, once a message or an output has shown that. */
-  previous: Place | undefined;
+  previous: LogPosition | undefined;
 }
 
-const idOf = ({ index, epoch }: Place) => epoch * 2 ** 20 + index;
+const idOf = ({ index, epoch }: LogPosition) => epoch * 2 ** 20 + index;
 
 export class LogHistory {
-  readonly #links = new Map<number, Link>();
-  readonly #linksByIndex = new Map<LogIndex, Link[]>();
+  readonly #links = new Map<number, LinkedEntry>();
+  readonly #linksByIndex = new Map<LogIndex, LinkedEntry[]>();
   #cached: { readonly id: number; readonly values: ReadonlyMap<string, string> } | undefined;
 
-  add(entry: Entry, previous: Place | undefined): void {
+  add(entry: Entry, previous: LogPosition | undefined): void {
     let link = this.#links.get(idOf(entry));
     if (link === undefined) {
       link = { entry, previous: undefined };
@@ -34,7 +34,7 @@ export class LogHistory {
     if (previous?.index === entry.index - 1) link.previous ??= previous;
   }
 
-  has(position: Place): boolean {
+  has(position: LogPosition): boolean {
     return position.index === 0 || this.#links.has(idOf(position));
   }
 
@@ -49,11 +49,11 @@ export class LogHistory {
   }
 
   /** The values after the entry at a position, unless a part of its log was never seen. */
-  valuesAt(position: Place): ReadonlyMap<string, string> | undefined {
+  valuesAt(position: LogPosition): ReadonlyMap<string, string> | undefined {
     if (this.#cached?.id === idOf(position)) return this.#cached.values;
     const values = new Map<string, string>();
-    for (let at: Place | undefined = position; at?.index !== 0; ) {
-      const link: Link | undefined = at && this.#links.get(idOf(at));
+    for (let at: LogPosition | undefined = position; at?.index !== 0; ) {
+      const link: LinkedEntry | undefined = at && this.#links.get(idOf(at));
       if (link === undefined) return undefined;
       const { key, value, index }: Entry = link.entry;
       if (key !== null && !values.has(key)) values.set(key, value);
@@ -97,7 +97,7 @@ function checkSnapshot(from: NodeId, snapshot: Snapshot, context: InvariantConte
 }
 
 export function snapshotsMatchLog(): Invariant<ReplicatedKvContract> {
-  const lastApplied = new Map<NodeId, Place>();
+  const lastApplied = new Map<NodeId, LogPosition>();
   return {
     name: 'snapshots',
     onBoot: (node) => void lastApplied.delete(node),

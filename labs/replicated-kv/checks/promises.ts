@@ -4,7 +4,7 @@
  */
 import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import type { Epoch, LogIndex, Place, PutArgs } from '../contract.ts';
+import type { Epoch, LogIndex, LogPosition, PutArgs } from '../contract.ts';
 import { logHistory } from './log-history.ts';
 import {
   type EmitArguments,
@@ -25,7 +25,7 @@ interface EpochPromise {
 }
 
 /** What a replica has said about the end of its log, in which epoch and when. */
-interface Claim {
+interface ReportedLogEnd {
   readonly epoch: Epoch;
   readonly index: LogIndex;
   readonly atMs: number;
@@ -47,8 +47,8 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
   /** The first replica that each put reached, and its promise at that time. */
   readonly #putArrivals = new Map<string, { node: NodeId; promised: EpochPromise }>();
   /** Each replica's highest acknowledgement in its latest epoch. */
-  readonly #latestAcks = new Map<NodeId, Claim>();
-  readonly #latestFences = new Map<NodeId, Claim>();
+  readonly #latestAcks = new Map<NodeId, ReportedLogEnd>();
+  readonly #latestFences = new Map<NodeId, ReportedLogEnd>();
   /** The latest epoch in which each replica received an append or snapshot. */
   readonly #highestEpochs = new Map<NodeId, Epoch>();
 
@@ -104,13 +104,13 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
     const { method, from, args, body } = message;
     const { epoch } = args;
     const end = endOf(message);
-    const breach = this.#describeViolation(message, end);
-    if (breach !== undefined)
+    const violation = this.#describeViolation(message, end);
+    if (violation !== undefined)
       context.fail({
         kind: 'safety',
         ruleId: 'promise-forgotten',
         rule: 'A promise to a new epoch is durable before it is announced, and kept (contract, FenceReply)',
-        evidence: `${from} had ${breach.promise}; at ${formatSeconds(context.nowMs)} it ${breach.response}`,
+        evidence: `${from} had ${violation.promise}; at ${formatSeconds(context.nowMs)} it ${violation.response}`,
         lookAt: 'where is the promise, and who looks at it before anything is taken?',
       });
     if (!body.ok) return;
@@ -121,13 +121,13 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
     this.#recordAck(from, { epoch, index: end.index, atMs: context.nowMs });
   }
 
-  #recordAck(node: NodeId, ack: Claim): void {
+  #recordAck(node: NodeId, ack: ReportedLogEnd): void {
     const { epoch = 0, index = 0 } = this.#latestAcks.get(node) ?? {};
     if (epoch < ack.epoch || (epoch === ack.epoch && index <= ack.index))
       this.#latestAcks.set(node, ack);
   }
 
-  #describeViolation({ method, from, args, body }: ReplyOf<LogMethod>, end: Place) {
+  #describeViolation({ method, from, args, body }: ReplyOf<LogMethod>, end: LogPosition) {
     const promised = this.#promiseAtDelivery.get(args) ?? NO_PROMISE;
     if (args.epoch < promised.epoch) {
       // A replica may say ok to entries of an old epoch that it already has, provided that the

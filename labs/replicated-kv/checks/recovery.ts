@@ -1,4 +1,4 @@
-/** The checks of progress while faults persist, and of everything once they are over. */
+/** Liveness checks while faults persist, and the final checks after they have healed. */
 import { type Cluster, type Connectivity, type NodeId, sortNodes } from 'faultlab';
 import { VIEW_SERVICE } from '../contract.ts';
 import { describeDifference, logHistory } from './log-history.ts';

@@ -62,7 +62,10 @@ function prepare(cluster: Cluster<ReplicatedKvContract>, modes = MODES): void {
   });
 }
 
-/** The primary with the clients or the follower that go on believing it, and all its followers. */
+/**
+ * The node groups that faults target: the primary with clients or a follower that still treat it as
+ * primary, and all followers together.
+ */
 function groupsOf(cluster: Cluster<ReplicatedKvContract>): NodeId[][] {
   const workload = replicaWorkload(cluster);
   const { primary } = workload;
@@ -123,11 +126,11 @@ export function followerSwarm() {
   return { ...scenario, plan };
 }
 
-const ENDS_A_VIEW = ['crash', 'powerFailure', 'pause', 'partition', 'oneWayCut'];
+const VIEW_CHANGING_FAULTS = ['crash', 'powerFailure', 'pause', 'partition', 'oneWayCut'];
 
 /** Lets a fault that could end the primary's view hit a follower instead. */
 function redirect(step: SwarmStep, primary: NodeId, follower: NodeId) {
-  if (step.do !== 'inject' || !ENDS_A_VIEW.includes(step.fault)) return { ...step };
+  if (step.do !== 'inject' || !VIEW_CHANGING_FAULTS.includes(step.fault)) return { ...step };
   const { target: _target, nodes, ...rest } = step;
   return {
     ...rest,

@@ -26,8 +26,8 @@ export function cutLink(cluster: Cluster<ReplicatedKvContract>, a: NodeId, b: No
 
 /** Restores both directions of a link. */
 export function healLink(cluster: Cluster<ReplicatedKvContract>, a: NodeId, b: NodeId): void {
-  cluster.mend(a, b);
-  cluster.mend(b, a);
+  cluster.healLink(a, b);
+  cluster.healLink(b, a);
 }
 
 /** Configures the mode, waits for the first primary, and returns the workload. */

@@ -1,4 +1,4 @@
-/** The calls of a swarm: series that run on their own until the checks begin. */
+/** The background workload of a swarm: series of calls that run until the checks begin. */
 import type { Cluster, Draw } from 'faultlab';
 import type { SeriesInput } from './envelope.ts';
 

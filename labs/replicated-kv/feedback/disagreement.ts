@@ -4,7 +4,7 @@
  */
 import type { Diagnosis, NodeId } from 'faultlab';
 import { type Exchange, eventEntry, exchangesOf, type Trace } from '../../kit/exchanges.ts';
-import type { AppendArgs, Entry, FenceArgs, FenceReply, Place, View } from '../contract.ts';
+import type { AppendArgs, Entry, FenceArgs, FenceReply, LogPosition, View } from '../contract.ts';
 import { formatPosition, messageEntry } from './format.ts';
 
 type Event = Trace[number];
@@ -12,7 +12,7 @@ type Event = Trace[number];
 const entryOf = ({ facts: { emitted } }: Event) =>
   emitted?.name === 'apply' ? (emitted.value as Entry) : undefined;
 const reportedLogEndOf = ({ reply }: Exchange) =>
-  (reply?.body as FenceReply | undefined)?.last as Place;
+  (reply?.body as FenceReply | undefined)?.last as LogPosition;
 
 export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
   const [first, second] = firstDisagreement(trace) ?? [];

@@ -8,14 +8,14 @@ import type {
   FenceReply,
   GetReply,
   InstallArgs,
-  Place,
+  LogPosition,
   PutArgs,
   PutReply,
   ReadArgs,
   View,
 } from '../contract.ts';
 
-export const formatPosition = ({ index, epoch }: Place) => `${index}/e${epoch}`;
+export const formatPosition = ({ index, epoch }: LogPosition) => `${index}/e${epoch}`;
 
 /** Combines a formatter for the request with one for the reply. */
 const rpcFormatter =

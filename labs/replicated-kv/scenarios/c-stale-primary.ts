@@ -1,4 +1,6 @@
-/** Part C: a primary that has been replaced, and still hears answers that seem to confirm it. */
+/**
+ * Part C: a deposed primary still receives acknowledgements that seem to confirm its leadership.
+ */
 import type { Cluster, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { expectRecovered } from '../checks/recovery.ts';

@@ -1,7 +1,7 @@
 /** The contract of the lab. The handout lists these sentences. */
 import type { SimulatedClause } from 'faultlab';
 import { expectOneHistory } from './configs.ts';
-import { AT_REST_PER_SECOND_MAX, expectQuiet, REQUESTS_PER_SECOND_MAX } from './costs.ts';
+import { expectQuiet, IDLE_MESSAGES_PER_SECOND_MAX, REQUESTS_PER_SECOND_MAX } from './costs.ts';
 import { DELETED_WITHIN_MS, expectDeleted } from './garbage.ts';
 import { observedState } from './observed-state.ts';
 import {
@@ -21,7 +21,7 @@ import {
 
 type ShardClause = SimulatedClause<ShardedKvContract>;
 
-const under = (when: string, clauses: readonly ShardClause[]) =>
+const withPrecondition = (when: string, clauses: readonly ShardClause[]) =>
   clauses.map((clause) => ({ ...clause, when }));
 
 const ALWAYS: readonly ShardClause[] = [
@@ -116,7 +116,7 @@ const WITHOUT_LOSS: readonly ShardClause[] = [
   { id: 'sent-again', text: 'A moving shard crosses the network once.' },
   {
     id: 'not-quiet',
-    text: `At rest there are at most ${AT_REST_PER_SECOND_MAX.all} messages a second, ${AT_REST_PER_SECOND_MAX.betweenGroups} of them between groups. Those within a group or among the controllers do not count.`,
+    text: `At rest there are at most ${IDLE_MESSAGES_PER_SECOND_MAX.all} messages a second, ${IDLE_MESSAGES_PER_SECOND_MAX.betweenGroups} of them between groups. Those within a group or among the controllers do not count.`,
     afterRecovery(cluster) {
       cluster.run(DELETED_WITHIN_MS); // lets the last moves and transactions end
       expectQuiet(cluster, 1);
@@ -182,9 +182,12 @@ const SPLITS: readonly ShardClause[] = [
 
 export const clauses: readonly ShardClause[] = [
   ...ALWAYS,
-  ...under('Once majorities of the controllers and groups in question can be reached', PROGRESS),
-  ...under('When no message is lost', WITHOUT_LOSS),
-  ...under('From part E on', TIMES),
-  ...under('From part F on', TRANSACTIONS),
-  ...under('In part G', SPLITS),
+  ...withPrecondition(
+    'Once majorities of the controllers and groups in question can be reached',
+    PROGRESS,
+  ),
+  ...withPrecondition('When no message is lost', WITHOUT_LOSS),
+  ...withPrecondition('From part E on', TIMES),
+  ...withPrecondition('From part F on', TRANSACTIONS),
+  ...withPrecondition('In part G', SPLITS),
 ];

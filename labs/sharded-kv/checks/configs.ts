@@ -1,4 +1,4 @@
-/** Checks the configurations that operators are told. */
+/** Checks the configurations that the controllers return to operators. */
 
 import type { Cluster } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';

@@ -1,10 +1,10 @@
-/** Meters the messages of clients that wait, and of a cluster at rest. */
+/** Checks the message rates of waiting clients and of an idle cluster. */
 import type { Cluster, NodeId } from 'faultlab';
-import { isMigration, isWithinGroup } from './nemesis.ts';
+import { isBetweenGroups, isWithinGroup } from './nemesis.ts';
 import type { ShardedKvContract } from './types.ts';
 
 export const REQUESTS_PER_SECOND_MAX = 80;
-export const AT_REST_PER_SECOND_MAX = { all: 200, betweenGroups: 10 };
+export const IDLE_MESSAGES_PER_SECOND_MAX = { all: 200, betweenGroups: 10 };
 
 /** Checks for a second that these clients, which wait, do not flood. It takes over the filter. */
 export function expectNoFlood(
@@ -36,13 +36,13 @@ export function expectQuiet(cluster: Cluster<ShardedKvContract>, seconds: number
   const sent = { all: 0, betweenGroups: 0 };
   cluster.filter((message) => {
     if (!isWithinGroup(message)) sent.all++;
-    if (isMigration(message)) sent.betweenGroups++;
+    if (isBetweenGroups(message)) sent.betweenGroups++;
     return undefined;
   });
   cluster.run(1000 * seconds);
   cluster.filter(undefined);
   const [all, between] = [sent.all / seconds, sent.betweenGroups / seconds];
-  const allowed = AT_REST_PER_SECOND_MAX;
+  const allowed = IDLE_MESSAGES_PER_SECOND_MAX;
   cluster.expect(all <= allowed.all && between <= allowed.betweenGroups, {
     kind: 'contract',
     ruleId: 'not-quiet',

@@ -1,6 +1,7 @@
 /**
- * A leader is deposed while its followers' last confirmations are still on their way to it. They
- * vouch for a get that came before they were sent, but not for one that comes after a later write.
+ * Tests for stale reads from a leader that is deposed while its followers' last acknowledgements
+ * are in flight. These confirm its leadership for a get that arrived before they were sent, but not
+ * for one that follows a later write.
  */
 import type { Cluster, NodeId, WireMessage } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
@@ -11,10 +12,10 @@ import type { ShardedKvContract } from './types.ts';
 import { shardWorkload } from './workload.ts';
 
 /** Longer than an election and a write, and shorter than the usual timeout of a call. */
-const CONFIRMATION_MS = 900;
+const ACK_DELAY_MS = 900;
 
 /** Uses the clients `c1` to `c3`, and a key of `group`, which has three replicas. */
-export function readBehindLateConfirmations(
+export function readWithDelayedAcks(
   cluster: Cluster<ShardedKvContract>,
   { group, key }: { readonly group: GroupId; readonly key: string },
 ): void {
@@ -33,7 +34,7 @@ export function readBehindLateConfirmations(
   if (leader === successor) return;
 
   const delay = delayMessagesTo(cluster, leader);
-  const confirmedMs = cluster.nowMs + CONFIRMATION_MS;
+  const confirmedMs = cluster.nowMs + ACK_DELAY_MS;
   workload.invoke(c1, get);
   cluster.run(30);
   cluster.note(`${leader} is no longer heard; confirmations are still on their way to it`);
@@ -44,9 +45,9 @@ export function readBehindLateConfirmations(
       : delay(message),
   );
   const hasSuccessor = () => observedState(cluster).leaderOf(group, [successor]) !== undefined;
-  cluster.runUntil(hasSuccessor, CONFIRMATION_MS);
+  cluster.runUntil(hasSuccessor, ACK_DELAY_MS);
   workload.append(c2, key);
-  cluster.runUntil(() => !workload.isBusy(c2), CONFIRMATION_MS);
+  cluster.runUntil(() => !workload.isBusy(c2), ACK_DELAY_MS);
   // An earlier get would time out, and be sent to the successor.
   cluster.run(Math.max(1, confirmedMs - 50 - cluster.nowMs));
   workload.invoke(c3, get);
@@ -63,10 +64,10 @@ function delayMessagesTo(cluster: Cluster<ShardedKvContract>, leader: NodeId) {
   const startMs = cluster.nowMs;
   const filter = (message: WireMessage) =>
     isWithinGroup(message) && message.to === leader
-      ? Math.min(CONFIRMATION_MS, 1 + cluster.nowMs - startMs)
+      ? Math.min(ACK_DELAY_MS, 1 + cluster.nowMs - startMs)
       : undefined;
   cluster.filter(filter);
   cluster.note(`what its group sends to ${leader} takes longer and longer`);
-  cluster.run(CONFIRMATION_MS);
+  cluster.run(ACK_DELAY_MS);
   return filter;
 }

@@ -2,7 +2,7 @@
 import type { Envelope } from 'faultlab';
 
 /** What a client does next, or a jump of clocks within their bound. */
-export type SwarmKind =
+export type OperationKind =
   | 'get'
   | 'put'
   | 'append'
@@ -21,7 +21,7 @@ export type SwarmKind =
 
 export type ShardInput = {
   /** The kinds of a series of operations, which one client performs back to back. */
-  readonly kinds: readonly SwarmKind[];
+  readonly kinds: readonly OperationKind[];
   /** The length of the series. */
   readonly count: number;
   /** How many keys it uses. */
@@ -31,23 +31,23 @@ export type ShardInput = {
 type OperationMixes = readonly ShardInput['kinds'][];
 
 /** Each mix has changes of its own, as a run that draws only some mixes should still move shards. */
-export const MOVING: OperationMixes = [
+export const MIGRATION_MIXES: OperationMixes = [
   ['append', 'append', 'get', 'move'],
   ['get', 'put', 'append', 'cas', 'cas', 'move', 'join or leave'],
   ['get', 'append'],
   ['move', 'join or leave'],
 ];
-export const TIMED: OperationMixes = [
+export const TIMESTAMP_MIXES: OperationMixes = [
   ['putAt', 'putAt', 'snapshot', 'snapshotAt', 'jump', 'move'],
   ['putAt', 'snapshot', 'jump'],
   ['putAt', 'putAt', 'snapshotAt', 'move', 'join or leave'],
 ];
-export const TRANSACTING: OperationMixes = [
+export const TRANSACTION_MIXES: OperationMixes = [
   ['transact', 'transact', 'transact', 'jump', 'move'],
   ['transact', 'get beside transactions', 'append beside transactions', 'jump'],
   ['transact', 'transact', 'snapshot beside transactions', 'join or leave'],
 ];
-export const SPLITTING: OperationMixes = [
+export const SPLIT_MIXES: OperationMixes = [
   ['append', 'cas', 'get', 'split', 'move'],
   ['putAt', 'putAt', 'snapshot', 'snapshotAt', 'jump', 'split', 'move'],
   ['transact', 'transact', 'append beside transactions', 'split', 'move'],
@@ -75,7 +75,7 @@ export const envelope = {
   },
   longestFaultMs: 10_000,
   inputs: {
-    kinds: [...MOVING, ...TIMED, ...TRANSACTING, ...SPLITTING],
+    kinds: [...MIGRATION_MIXES, ...TIMESTAMP_MIXES, ...TRANSACTION_MIXES, ...SPLIT_MIXES],
     count: [2, 5, 15],
     keyCount: [2, 3, 6],
   },

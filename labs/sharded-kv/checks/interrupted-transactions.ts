@@ -7,13 +7,13 @@ import { cutBetween, restartAll } from '../../kit/faults.ts';
 import { type GroupId, MAX_OFFSET_MS, shardIn } from '../contract.ts';
 import { expectNoFlood } from './costs.ts';
 import {
-  awaitLateCopies,
+  awaitLateDuplicates,
   deposeAt,
-  freezeAt,
+  endPartition,
   OUTAGE_MS,
+  partitionAt,
   restartFromSnapshots,
-  thaw,
-  withLateCopies,
+  withLateDuplicates,
 } from './interruptions.ts';
 import { nodesOf, observedState } from './observed-state.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
@@ -33,18 +33,18 @@ const CONTENTION_MS = 500;
 const SHORT_OUTAGE_MS = 4000;
 const HOME_SHARDS = { p: 0, q: 8 };
 
-export type Side = keyof typeof HOME_SHARDS;
+export type Participant = keyof typeof HOME_SHARDS;
 export type Interruption =
   | { readonly kind: 'deposed leader' | 'power failure' | 'outage' }
   /** The shard of this group moves to `r`. After a split, only its upper half does. */
-  | { readonly kind: 'move' | 'split'; readonly of: Side };
+  | { readonly kind: 'move' | 'split'; readonly of: Participant };
 
 /**
  * New keys for a round, which `p` and `q` own. A split at `middle` separates `lower` from `upper`.
  */
 function keysOfRound(cluster: Cluster<ShardedKvContract>, round: number) {
   const workload = shardWorkload(cluster);
-  const keysOf = (side: Side) => {
+  const keysOf = (side: Participant) => {
     const key = (suffix: string) => keyIn(cluster, HOME_SHARDS[side], `${round}${suffix}`);
     workload.ensureOwner(key('1'), side);
     const [lower, middle, upper] = [key('1'), key('5'), key('6')];
@@ -75,7 +75,7 @@ export function interruptTransaction(
   else {
     // The group whose shard moves still reaches `r`.
     const group = 'of' in interruption && interruption.of === 'p' ? 'q' : 'p';
-    freezeAt(cluster, { step, group }, begin);
+    partitionAt(cluster, { step, group }, begin);
     if (interruption.kind === 'power failure') restartFromSnapshots(cluster);
     if (interruption.kind === 'outage') beginOutage(cluster, step);
     if ('of' in interruption) moveToR(cluster, interruption.kind, keys[interruption.of]);
@@ -89,7 +89,7 @@ export function interruptTransaction(
     expectNoFlood(cluster, [c3, c5], 'their keys were locked');
     cluster.heal();
   }
-  thaw(cluster);
+  endPartition(cluster);
   txns.settle();
   timestampWorkload(cluster).settle();
   shardWorkload(cluster).settle();
@@ -107,7 +107,7 @@ function beginOutage(cluster: Cluster<ShardedKvContract>, step: number): void {
 function moveToR(
   cluster: Cluster<ShardedKvContract>,
   kind: 'move' | 'split',
-  { middle, upper }: RoundKeys[Side],
+  { middle, upper }: RoundKeys[Participant],
 ): void {
   if (kind === 'split') splitAt(cluster, middle);
   const shard = moveKey(cluster, upper, 'r');
@@ -172,7 +172,7 @@ export function overwriteMovedRead(
     kind,
     side,
     round,
-  }: { readonly kind: 'move' | 'split'; readonly side: Side; readonly round: number },
+  }: { readonly kind: 'move' | 'split'; readonly side: Participant; readonly round: number },
 ): string[] {
   const { c1, c3 } = cluster.ids;
   const txns = transactionWorkload(cluster);
@@ -180,12 +180,12 @@ export function overwriteMovedRead(
   const keys = keysOfRound(cluster, round);
   const [{ read, lower }, { lower: written }] = [keys[side], keys[other]];
   const steps = [get(read), txns.append(lower), txns.append(written)];
-  freezeAt(cluster, { step: 1, group: other }, () => txns.transact(c1, steps));
+  partitionAt(cluster, { step: 1, group: other }, () => txns.transact(c1, steps));
   cluster.run(30); // lets the first shard log its prepare
   moveToR(cluster, kind, keys[side]);
   txns.invokePlain(c3, txns.append(read), () => txns.invokePlain(c3, get(written)));
   cluster.run(CONTENTION_MS);
-  thaw(cluster);
+  endPartition(cluster);
   txns.settle();
   return [read, lower, written];
 }
@@ -213,19 +213,19 @@ export function repeatOldMessages(
   const arrivalMs = cluster.nowMs + (meanwhile === 'nothing' ? 480 : 2000);
   // A copy of a decision would remind a shard of what it may have lost in a move or a split.
   const copiesMax = meanwhile === 'nothing' ? Infinity : 1;
-  withLateCopies(cluster, { arrivalMs, copiesMax }, () => {
+  withLateDuplicates(cluster, { arrivalMs, copiesMax }, () => {
     txns.transactAndWait(c1, [txns.append(p.lower), get(q.read)]);
     txns.transactAndWait(c1, appendToBoth());
-    cluster.run(60); // the client may be answered before the parts are told
+    cluster.run(60); // the client may be answered before the participants hear the decision
   });
   if (meanwhile === 'split') splitAt(cluster, q.middle);
   if (meanwhile === 'moves') for (const group of ['p', 'q']) moveKey(cluster, q.upper, group);
   workload.expectSettled();
   store.snapshot(c3, [p.lower, q.upper]);
   store.wait(c3);
-  freezeAt(cluster, { step: DECIDED_STEP, group: 'p' }, () => txns.transact(c1, appendToBoth()));
-  awaitLateCopies(cluster, arrivalMs);
-  thaw(cluster);
+  partitionAt(cluster, { step: DECIDED_STEP, group: 'p' }, () => txns.transact(c1, appendToBoth()));
+  awaitLateDuplicates(cluster, arrivalMs);
+  endPartition(cluster);
   txns.settle();
   store.repeatReads(c3, 1);
   txns.transactAndWait(c3, [txns.append(q.read)]);
@@ -248,9 +248,9 @@ export function snapshotAfterCommit(
   txns.transactAndWait(c1, appendToBoth());
   cluster.run(MAX_OFFSET_MS);
   txns.invokePlainAndWait(c2, txns.append(`${ahead}2`));
-  freezeAt(cluster, { step: DECIDED_STEP, group: 'q' }, () => txns.transact(c1, appendToBoth()));
+  partitionAt(cluster, { step: DECIDED_STEP, group: 'q' }, () => txns.transact(c1, appendToBoth()));
   cluster.run(30);
   timestampWorkload(cluster).snapshot(c3, [ahead]);
   cluster.run(100);
-  thaw(cluster);
+  endPartition(cluster);
 }

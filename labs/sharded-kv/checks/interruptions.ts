@@ -7,7 +7,7 @@ import type { Cluster, NodeId, WireMessage } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { isOkBody } from '../../kit/store-requests.ts';
 import { type GroupId, SNAPSHOT_EVERY } from '../contract.ts';
-import { isMigration, isWithinGroup } from './nemesis.ts';
+import { isBetweenGroups, isWithinGroup } from './nemesis.ts';
 import { groupOf, observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
 import { keyIn, shardWorkload } from './workload.ts';
@@ -29,34 +29,34 @@ function stepCounter(cluster: Cluster<ShardedKvContract>, step: number) {
   const leaders = workload.observed.groupIds.map((group) => workload.leader(group));
   let count = 0;
   return (message: WireMessage): boolean =>
-    isMigration(message) &&
+    isBetweenGroups(message) &&
     (message.kind === 'request' ? leaders.includes(message.to) : isOkBody(message.body)) &&
     ++count === step;
 }
 
 /**
- * Runs `begin`, and returns at the message of `step`. That one is lost, and so are all between `group`
- * and other groups, until the filter is removed.
+ * Runs `begin`, and returns at the message of `step`. That message is dropped, as are all later
+ * ones between `group` and other groups, until the filter is removed.
  */
-export function freezeAt(
+export function partitionAt(
   cluster: Cluster<ShardedKvContract>,
   { step, group }: { readonly step: number; readonly group: GroupId },
   begin: () => void,
 ): void {
   const isAtStep = stepCounter(cluster, step);
-  let isFrozen = false;
+  let isPartitioned = false;
   cluster.filter((message) => {
-    isFrozen ||= isAtStep(message);
+    isPartitioned ||= isAtStep(message);
     const isOfGroup = [message.from, message.to].some((node) => groupOf(node) === group);
-    return isFrozen && isOfGroup && isMigration(message) ? 'drop' : undefined;
+    return isPartitioned && isOfGroup && isBetweenGroups(message) ? 'drop' : undefined;
   });
   begin();
-  cluster.runUntil(() => isFrozen, STEP_WITHIN_MS);
-  isFrozen = true;
+  cluster.runUntil(() => isPartitioned, STEP_WITHIN_MS);
+  isPartitioned = true;
   cluster.note(`from message ${step} on, all between ${group} and other groups are lost`);
 }
 
-export function thaw(cluster: Cluster<ShardedKvContract>): void {
+export function endPartition(cluster: Cluster<ShardedKvContract>): void {
   cluster.filter(undefined);
   cluster.note('messages between groups arrive again');
 }
@@ -121,17 +121,17 @@ export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void 
 }
 
 /**
- * Copies the requests between groups that are sent during `action`. The copies arrive just before
- * `arrivalMs`, the last one first, so that no later message undoes what an earlier one does.
+ * Duplicates the requests between groups that are sent during `action`. The copies arrive just
+ * before `arrivalMs`, the last one first, so that no later message undoes what an earlier one does.
  */
-export function withLateCopies(
+export function withLateDuplicates(
   cluster: Cluster<ShardedKvContract>,
   { arrivalMs, copiesMax = Infinity }: { readonly arrivalMs: number; readonly copiesMax?: number },
   action: () => void,
 ): void {
   let copies = 0;
   cluster.filter((message) => {
-    if (!isMigration(message) || message.kind !== 'request' || copies >= copiesMax)
+    if (!isBetweenGroups(message) || message.kind !== 'request' || copies >= copiesMax)
       return undefined;
     return { duplicateAfterMs: Math.max(1, arrivalMs - 10 * ++copies - cluster.nowMs) };
   });
@@ -141,7 +141,7 @@ export function withLateCopies(
 }
 
 /** Runs until the copies have arrived, and their entries are applied. */
-export function awaitLateCopies(cluster: Cluster<ShardedKvContract>, arrivalMs: number): void {
+export function awaitLateDuplicates(cluster: Cluster<ShardedKvContract>, arrivalMs: number): void {
   cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 100);
   cluster.note('the copies have arrived');
 }

@@ -70,7 +70,7 @@ function answerAndCutOff(
   const workload = shardWorkload(cluster);
   const followers = without(nodesOf(cluster, group), leader);
   const lackingCopy = new Set(followers);
-  const detourEndMs = cluster.nowMs + LEADER_UNREACHABLE_MS_MAX;
+  const dropUntilMs = cluster.nowMs + LEADER_UNREACHABLE_MS_MAX;
   let arrivalMs: number | undefined;
   let isAnswered = false;
   cluster.filter((message) => {
@@ -78,7 +78,7 @@ function answerAndCutOff(
     if (message.from !== client || groupOf(message.to) !== group) return undefined;
     // The client asks the followers only if the leader is silent.
     if (!lackingCopy.delete(message.to))
-      return lackingCopy.size > 0 && cluster.nowMs < detourEndMs ? 'drop' : undefined;
+      return lackingCopy.size > 0 && cluster.nowMs < dropUntilMs ? 'drop' : undefined;
     arrivalMs ??= cluster.nowMs + LATE_MS - 10;
     return { duplicateAfterMs: Math.max(1, arrivalMs - cluster.nowMs) };
   });

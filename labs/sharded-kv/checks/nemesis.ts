@@ -29,7 +29,7 @@ import { keyIn, shardWorkload } from './workload.ts';
 export const isClient = (node: NodeId) => groupOf(node) === 'c';
 
 /** Whether a message goes between replicas of two groups, as any shard migration must. */
-export const isMigration = ({ from, to }: WireMessage): boolean =>
+export const isBetweenGroups = ({ from, to }: WireMessage): boolean =>
   ![from, to].some((node) => isClient(node) || groupOf(node) === CONTROLLERS) &&
   groupOf(from) !== groupOf(to);
 

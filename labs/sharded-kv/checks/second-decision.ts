@@ -8,7 +8,7 @@ import { caseOf } from '../../kit/cases.ts';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { isOkBody, requestIn } from '../../kit/store-requests.ts';
-import { isMigration, isWithinGroup } from './nemesis.ts';
+import { isBetweenGroups, isWithinGroup } from './nemesis.ts';
 import { groupOf, nodesOf, observedState } from './observed-state.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
@@ -52,7 +52,7 @@ export function decideTwice(cluster: Cluster<ShardedKvContract>, keys: readonly 
     let areVotesLost = true;
     cluster.filter((message) => {
       if (isWithinGroup(message) && groupOf(message.from) === group) return SLOW_REPLICATION_MS;
-      if (!isMigration(message)) return undefined;
+      if (!isBetweenGroups(message)) return undefined;
       const isLost = isVote(message) ? areVotesLost : message.kind === 'reply';
       return isLost ? 'drop' : undefined;
     });
@@ -73,7 +73,7 @@ export function decideTwice(cluster: Cluster<ShardedKvContract>, keys: readonly 
 function awaitFirstVote(cluster: Cluster<ShardedKvContract>, begin: () => void) {
   const votes: WireMessage[] = [];
   cluster.filter((message) => {
-    if (!isMigration(message) || message.kind !== 'reply' || !isOkBody(message.body))
+    if (!isBetweenGroups(message) || message.kind !== 'reply' || !isOkBody(message.body))
       return undefined;
     votes.push(message);
     // The coordinator's own shard has voted by then, so its next entry is the decision.

@@ -4,7 +4,7 @@
  */
 import type { Cluster, Draw, NodeId } from 'faultlab';
 import { type Change, MAX_OFFSET_MS, type Step, shardIn } from '../contract.ts';
-import type { ShardInput, SwarmKind } from './envelope.ts';
+import type { OperationKind, ShardInput } from './envelope.ts';
 import { observedState } from './observed-state.ts';
 import { SAFE_OFFSET } from './timestamp-steps.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
@@ -85,7 +85,7 @@ class Traffic {
     return client;
   }
 
-  #perform(kind: SwarmKind, context: OperationContext): void {
+  #perform(kind: OperationKind, context: OperationContext): void {
     const { client, draw, then } = context;
     const store = timestampWorkload(this.#cluster);
     const txns = transactionWorkload(this.#cluster);

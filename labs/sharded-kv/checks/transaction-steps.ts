@@ -8,7 +8,7 @@ import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { type GroupId, MAX_OFFSET_MS, type Step, shardOf } from '../contract.ts';
 import { formatHlc } from '../feedback/format.ts';
-import { isMigration } from './nemesis.ts';
+import { isBetweenGroups } from './nemesis.ts';
 import { observedState } from './observed-state.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { transactionWorkload } from './transaction-workload.ts';
@@ -67,8 +67,8 @@ export function moveDuringTransaction(
       () => observedState(cluster).groups.get('r')?.serving.includes(shardOf(first)) ?? false,
       2000,
     );
-    cluster.mend(nodesOf('p'), nodesOf('q'));
-    cluster.mend(nodesOf('q'), nodesOf('p'));
+    cluster.healLink(nodesOf('p'), nodesOf('q'));
+    cluster.healLink(nodesOf('q'), nodesOf('p'));
     cluster.note(`r has the record, and ${oldOwner}, which had it, can hear ${other} again`);
     cluster.run(1200);
     cluster.heal();
@@ -122,7 +122,7 @@ export function overwriteReadKey(
   const txns = transactionWorkload(cluster);
   const [read, written] = keys;
   cluster.filter((message) =>
-    isMigration(message) && message.kind === 'request' ? 80 : undefined,
+    isBetweenGroups(message) && message.kind === 'request' ? 80 : undefined,
   );
   const writes = [txns.append(`${read}2`), txns.append(written)];
   txns.transact(c1, [get(read), ...cluster.draw.shuffle(writes)]);

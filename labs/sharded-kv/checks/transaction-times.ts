@@ -1,4 +1,4 @@
-/** Checks that the promises of part E hold for the versions that transactions write. */
+/** Checks that the timestamp guarantees of part E hold for the versions that transactions write. */
 
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';

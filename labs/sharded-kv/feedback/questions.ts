@@ -19,7 +19,7 @@ import {
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
-import { isMigration } from '../checks/nemesis.ts';
+import { isBetweenGroups } from '../checks/nemesis.ts';
 import { type Applied, type Configured, groupOf } from '../checks/observed-state.ts';
 import {
   type Committed,
@@ -300,7 +300,7 @@ export const explain: readonly Explain[] = [
       whatCaused({ pick: isSlowAppend }),
       whatIfLost({
         pick: isSlowAppend,
-        messages: ({ facts: { wire } }) => wire !== undefined && isMigration(wire),
+        messages: ({ facts: { wire } }) => wire !== undefined && isBetweenGroups(wire),
       }),
     ],
   },

@@ -51,7 +51,7 @@ function expectEachOnce(cluster: Cluster<ShardedKvContract>): void {
   cluster.expect(num === changes.length && nums.size === changes.length, {
     kind: 'safety',
     ruleId: 'not-once',
-    rule: 'Each change makes one configuration, however often it is asked for (contract, Numbered)',
+    rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
     evidence: `${changes.length} changes were answered, with ${nums.size} different numbers, and there are ${num} configurations`,
     lookAt: 'how does a controller know that it has made this change before?',
   });
@@ -93,7 +93,7 @@ function expectNoNewConfig(cluster: Cluster<ShardedKvContract>, num: number, wha
   cluster.expect(latest.num === num, {
     kind: 'safety',
     ruleId: 'not-once',
-    rule: 'Each change makes one configuration, however often it is asked for (contract, Numbered)',
+    rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
     evidence: `${what}; then the latest was ${formatWithGroups(latest)}, not config ${num}`,
   });
 }
@@ -216,8 +216,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       crashAll(cluster);
       restartAll(cluster);
       cluster.partition(...cluster.nodes.map((node) => [node]));
-      cluster.mend(c1, cluster.nodes);
-      cluster.mend(cluster.nodes, c1);
+      cluster.healLink(c1, cluster.nodes);
+      cluster.healLink(cluster.nodes, c1);
       workload.invoke(c1, { kind: 'query', num: -1 });
       expectNoFlood(cluster, [c1], 'no controller could be elected');
       cluster.heal();

@@ -6,7 +6,7 @@ import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectNoFlood } from '../checks/costs.ts';
-import { readBehindLateConfirmations } from '../checks/deposed-leader.ts';
+import { readWithDelayedAcks } from '../checks/deposed-leader.ts';
 import {
   LATE_MS,
   redeliverAfterNextRequest,
@@ -57,7 +57,7 @@ function expectResult(
 }
 
 /** Delays duplicates until their client has moved on and they would have a different result. */
-function sendLateCopies(cluster: Cluster<ShardedKvContract>, key: string): void {
+function sendLateDuplicates(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2 } = cluster.ids;
   const workload = shardWorkload(cluster);
   delayNextRequest(cluster, c1, LATE_MS);
@@ -168,7 +168,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         workload.appendAndWait(c1, keyIn(cluster, shard));
         workload.appendAndWait(c2, keyIn(cluster, shard));
       }
-      sendLateCopies(cluster, keyIn(cluster, 4));
+      sendLateDuplicates(cluster, keyIn(cluster, 4));
       workload.finish();
     },
   },
@@ -337,7 +337,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         redeliverAfterNextRequest(cluster, { group: 'p', client: c1, first, second, secondClient });
         workload.callAndWait(c1, get);
       }
-      readBehindLateConfirmations(cluster, { group: 'p', key });
+      readWithDelayedAcks(cluster, { group: 'p', key });
       workload.finish();
     },
   },

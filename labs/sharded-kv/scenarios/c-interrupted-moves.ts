@@ -3,18 +3,18 @@
 import type { Cluster, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { cutBetween, restartAll } from '../../kit/faults.ts';
-import { MOVING } from '../checks/envelope.ts';
+import { MIGRATION_MIXES } from '../checks/envelope.ts';
 import {
-  awaitLateCopies,
+  awaitLateDuplicates,
   deposeAt,
-  freezeAt,
+  endPartition,
   OUTAGE_MS,
+  partitionAt,
   restartFromSnapshots,
   STEPS,
-  thaw,
-  withLateCopies,
+  withLateDuplicates,
 } from '../checks/interruptions.ts';
-import { isMigration } from '../checks/nemesis.ts';
+import { isBetweenGroups } from '../checks/nemesis.ts';
 import { groupOf, nodesOf, observedState } from '../checks/observed-state.ts';
 import { SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
@@ -57,16 +57,16 @@ function moveAndWrite(cluster: Cluster<ShardedKvContract>, shard: Shard, times: 
 
 function repeatDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const arrivalMs = cluster.nowMs + COPIES_LATE_MS;
-  withLateCopies(cluster, { arrivalMs }, () => moveAndWrite(cluster, shard, 2));
-  freezeAt(cluster, { step: 1, group: 'p' }, () => moveToOther(cluster, shard));
-  awaitLateCopies(cluster, arrivalMs);
-  thaw(cluster);
+  withLateDuplicates(cluster, { arrivalMs }, () => moveAndWrite(cluster, shard, 2));
+  partitionAt(cluster, { step: 1, group: 'p' }, () => moveToOther(cluster, shard));
+  awaitLateDuplicates(cluster, arrivalMs);
+  endPartition(cluster);
 }
 
 function repeatAfterThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const arrivalMs = cluster.nowMs + COPIES_LATE_MS;
-  withLateCopies(cluster, { arrivalMs }, () => moveAndWrite(cluster, shard, 3));
-  awaitLateCopies(cluster, arrivalMs);
+  withLateDuplicates(cluster, { arrivalMs }, () => moveAndWrite(cluster, shard, 3));
+  awaitLateDuplicates(cluster, arrivalMs);
 }
 
 /** `p` hears that its first move is over only when it has given the shard away a second time. */
@@ -77,7 +77,7 @@ function confirmDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shar
   cluster.filter((message) => {
     hasArrived ||= serves('q');
     const isReplyOfQ = message.kind === 'reply' && groupOf(message.from) === 'q';
-    return hasArrived && isReplyOfQ && isMigration(message) ? 'drop' : undefined;
+    return hasArrived && isReplyOfQ && isBetweenGroups(message) ? 'drop' : undefined;
   });
   moveAndWrite(cluster, shard, 1);
   cluster.note('since q has the shard, its replies to p are lost');
@@ -86,7 +86,7 @@ function confirmDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shar
   cutBetween(cluster, nodesOf(cluster, 'q'), nodesOf(cluster, 'k'));
   moveToOther(cluster, shard);
   cluster.run(300);
-  thaw(cluster);
+  endPartition(cluster);
   cluster.run(1500);
   cluster.heal();
 }
@@ -113,11 +113,11 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
         const begin = () => moveToOther(cluster, shard);
         if (interruption === 'deposed leader') deposeAt(cluster, step, begin);
         else {
-          freezeAt(cluster, { step, group: 'p' }, begin);
+          partitionAt(cluster, { step, group: 'p' }, begin);
           workload.append(c3, key);
           if (interruption === 'outage') cluster.run(OUTAGE_MS);
           else restartFromSnapshots(cluster);
-          thaw(cluster);
+          endPartition(cluster);
         }
         workload.expectSettled();
         cluster.heal();
@@ -152,6 +152,6 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
-    ...shardSwarm({ kinds: MOVING }),
+    ...shardSwarm({ kinds: MIGRATION_MIXES }),
   },
 ];

@@ -7,7 +7,7 @@ import { expectNoFlood } from '../checks/costs.ts';
 import {
   actions,
   healAllFaults,
-  isMigration,
+  isBetweenGroups,
   isSuccessReply,
   randomPlan,
 } from '../checks/nemesis.ts';
@@ -57,7 +57,9 @@ function installTwice(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const leader = workload.leader('q');
   cluster.crash(leader);
   cluster.note(`${leader} has the shard in its log, and crashes before the others know`);
-  cluster.filter((message) => (isMigration(message) && message.kind === 'reply' ? 200 : undefined));
+  cluster.filter((message) =>
+    isBetweenGroups(message) && message.kind === 'reply' ? 200 : undefined,
+  );
   for (let i = 0; i < 4; i++) workload.appendAndWait(c2, keyIn(cluster, shard));
   cluster.run(300);
   cluster.filter(undefined);
@@ -250,7 +252,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const delayMs = 3 + cluster.draw.int(0, 25);
       let remainingBytes = value.length;
       cluster.filter((message) => {
-        if (groupOf(message.from) === 'p' && isMigration(message))
+        if (groupOf(message.from) === 'p' && isBetweenGroups(message))
           remainingBytes -= message.sizeBytes;
         return undefined;
       });
@@ -325,7 +327,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         let skip = draw.int(0, 5);
         const delayMs = draw.int(60, 700);
         cluster.filter((message) => {
-          if (!isMigration(message)) return undefined;
+          if (!isBetweenGroups(message)) return undefined;
           if (message.kind === 'request' && skip-- === 0) return delayMs;
           return draw.chance(0.5) ? 'duplicate' : undefined;
         });

@@ -5,10 +5,10 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectQuiet } from '../checks/costs.ts';
-import { MOVING } from '../checks/envelope.ts';
+import { MIGRATION_MIXES } from '../checks/envelope.ts';
 import { DELETED_WITHIN_MS, expectDeleted } from '../checks/garbage.ts';
 import { expectLatency, type LatencyProbe, measureLatency } from '../checks/latency.ts';
-import { isMigration } from '../checks/nemesis.ts';
+import { isBetweenGroups } from '../checks/nemesis.ts';
 import { groupOf, observedState, ownedBy } from '../checks/observed-state.ts';
 import { LONG_RUN, MEASUREMENT, RACE_MEDIUM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
@@ -190,7 +190,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         const serves = () =>
           observedState(cluster).groups.get(to)?.serving.includes(shard) ?? false;
         cluster.filter((message) =>
-          isMigration(message) && groupOf(message.from) === to && serves() ? 'drop' : undefined,
+          isBetweenGroups(message) && groupOf(message.from) === to && serves() ? 'drop' : undefined,
         );
         workload.move(shard, to);
         cluster.runUntil(serves, 2000);
@@ -289,7 +289,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       setLatency({ minMs: 50, typicalMs: 60 });
       let sentBytes = 0;
       cluster.filter((message) => {
-        if (isMigration(message)) sentBytes += message.sizeBytes;
+        if (isBetweenGroups(message)) sentBytes += message.sizeBytes;
         return undefined;
       });
       workload.move(shard, 'q');
@@ -314,6 +314,6 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'which step of which move is missing, and whose task is it when its leader is gone?',
-    ...shardSwarm({ kinds: MOVING, checksCleanup: true }),
+    ...shardSwarm({ kinds: MIGRATION_MIXES, checksCleanup: true }),
   },
 ];

@@ -1,7 +1,7 @@
-/** Part E, continued: versions at the limit of their age, and the swarm. */
+/** Part E, continued: reads near the end of the version retention period, and the swarm. */
 
 import type { Cluster, Scenario } from 'faultlab';
-import { TIMED } from '../checks/envelope.ts';
+import { TIMESTAMP_MIXES } from '../checks/envelope.ts';
 import { observedState } from '../checks/observed-state.ts';
 import { LONG_RUN, SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
@@ -78,6 +78,6 @@ export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'which shard is the missing version in, and who owned and led it then?',
-    ...shardSwarm({ kinds: TIMED }),
+    ...shardSwarm({ kinds: TIMESTAMP_MIXES }),
   },
 ];

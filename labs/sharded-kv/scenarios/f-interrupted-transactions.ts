@@ -2,7 +2,7 @@
 
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
-import { TRANSACTING } from '../checks/envelope.ts';
+import { TRANSACTION_MIXES } from '../checks/envelope.ts';
 import {
   CLIENT_COUNT,
   DECIDED_STEP,
@@ -110,6 +110,6 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
-    ...shardSwarm({ kinds: TRANSACTING }),
+    ...shardSwarm({ kinds: TRANSACTION_MIXES }),
   },
 ];

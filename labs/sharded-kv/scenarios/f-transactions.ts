@@ -13,8 +13,8 @@ import {
   actions,
   backgroundFaults,
   healAllFaults,
+  isBetweenGroups,
   isClient,
-  isMigration,
 } from '../checks/nemesis.ts';
 import { groupOf, observedState } from '../checks/observed-state.ts';
 import { decideTwice } from '../checks/second-decision.ts';
@@ -49,7 +49,7 @@ const DURATION_MS = 2200;
  * Whether a message can belong to a transaction: between groups, or between a client and a group.
  */
 const isTransactionMessage = (message: WireMessage) =>
-  (isMigration(message) || isClient(message.from) || isClient(message.to)) &&
+  (isBetweenGroups(message) || isClient(message.from) || isClient(message.to)) &&
   groupOf(message.from) !== 'k' &&
   groupOf(message.to) !== 'k';
 
@@ -152,7 +152,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const endMs = cluster.nowMs + 600;
       // The decision reaches one shard later than the other.
       cluster.filter((message) =>
-        isMigration(message) && message.kind === 'request' && cluster.draw.chance(0.3)
+        isBetweenGroups(message) && message.kind === 'request' && cluster.draw.chance(0.3)
           ? 60
           : undefined,
       );

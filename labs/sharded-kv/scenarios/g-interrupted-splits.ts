@@ -3,7 +3,7 @@
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { SPLITTING } from '../checks/envelope.ts';
+import { SPLIT_MIXES } from '../checks/envelope.ts';
 import {
   CLIENT_COUNT,
   interruptTransaction,
@@ -81,6 +81,6 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     seeds: SWARM,
     lookAt: 'in which shard was the key in each configuration, and which log had it then?',
-    ...shardSwarm({ kinds: SPLITTING, checksCleanup: true }),
+    ...shardSwarm({ kinds: SPLIT_MIXES, checksCleanup: true }),
   },
 ];

@@ -226,7 +226,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       cluster.expect(made === 2, {
         kind: 'safety',
         ruleId: 'not-once',
-        rule: 'Each change makes one configuration, however often it is asked for (contract, Numbered)',
+        rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
         evidence: `two operators split a shard each, and that made ${made} configurations`,
       });
       workload.finish();

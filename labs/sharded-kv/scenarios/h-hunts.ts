@@ -4,7 +4,12 @@
  */
 
 import { type Hunt, planned } from 'faultlab';
-import { envelope, MOVING, TIMED, TRANSACTING } from '../checks/envelope.ts';
+import {
+  envelope,
+  MIGRATION_MIXES,
+  TIMESTAMP_MIXES,
+  TRANSACTION_MIXES,
+} from '../checks/envelope.ts';
 import { actions, healAllFaults, randomPlan, type ShardFault } from '../checks/nemesis.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
@@ -45,14 +50,14 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
     title: 'moves under any mix of short faults',
     needs: ['A', 'B', 'C'],
     lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
-    ...shardSwarm({ kinds: MOVING }),
+    ...shardSwarm({ kinds: MIGRATION_MIXES }),
   },
   {
     id: 'H3',
     title: 'snapshots and transactions under any mix of short faults',
     needs: ['A', 'B', 'C', 'E', 'F'],
     lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
-    ...shardSwarm({ kinds: [...TIMED, ...TRANSACTING] }),
+    ...shardSwarm({ kinds: [...TIMESTAMP_MIXES, ...TRANSACTION_MIXES] }),
   },
   {
     id: 'H4',

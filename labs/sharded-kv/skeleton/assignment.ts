@@ -8,7 +8,7 @@ import type { Change, Config, GroupId } from './contract.ts';
 type Owners = readonly (GroupId | null)[];
 
 /** Distributes the shards among `groups`, evenly and with as few moves as possible (part A). */
-export function shareOut(owners: Owners, groups: readonly GroupId[]): Owners {
+export function rebalance(owners: Owners, groups: readonly GroupId[]): Owners {
   // TODO(A): no group has two more than another, and nothing moves that could have stayed. The same
   // arguments give the same result, on every node and after every restart.
   void groups;

@@ -90,11 +90,11 @@ class ControllerProgram extends Program<Controller> {
 
 class ServerProgram extends Program<Server> {
   constructor(node: ShardContext) {
-    const surroundings = { group: groupOf(node.id), controllers: controllersOf(node) };
+    const options = { group: groupOf(node.id), controllers: controllersOf(node) };
     const digest = new Digest();
     super(
       node,
-      (replica) => new Server(node, replica, surroundings),
+      (replica) => new Server(node, replica, options),
       (index, machine) => {
         const { num, serving } = machine.status();
         const status = { num: `${num}`, serving: serving.join() };

@@ -7,9 +7,9 @@ import type {
   Replicated,
   RequestArgs,
   Result,
+  ServerOptions,
   ShardContext,
   ShardServer,
-  Surroundings,
 } from './contract.ts';
 
 /** How often a leader looks for something to do. */
@@ -18,15 +18,15 @@ const TICK_MS = 50;
 export default class Server implements ShardServer {
   readonly #node: ShardContext;
   readonly #log: Replicated;
-  readonly #surroundings: Surroundings;
+  readonly #options: ServerOptions;
   // TODO(B): the configuration, and the shards with their keys and the answers that clients were given.
   // TODO(C): the shards that have to leave, and those that have to come. Only `apply` changes any of
   // this.
 
-  constructor(node: ShardContext, log: Replicated, surroundings: Surroundings) {
+  constructor(node: ShardContext, log: Replicated, options: ServerOptions) {
     this.#node = node;
     this.#log = log;
-    this.#surroundings = surroundings;
+    this.#options = options;
     node.serve('request', (args) => this.#onRequest(args));
     // TODO(C): serve fetchShard.
     // TODO(D): serve deleteShard.
@@ -45,7 +45,7 @@ export default class Server implements ShardServer {
   /** What the leader of a group has to do on its own. */
   #tick(): void {
     if (!this.#log.isLeader) return;
-    const { group, controllers } = this.#surroundings;
+    const { group, controllers } = this.#options;
     this.#node.log(`leads ${group}; the controllers are ${controllers.join(', ')}`);
     // TODO(B): is there a next configuration? All replicas must come to it at the same entry.
     // TODO(C): is there a shard to fetch? TODO(D): one that its old owner should delete?

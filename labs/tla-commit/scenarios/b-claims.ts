@@ -1,6 +1,6 @@
 /**
- * Part B: tests the submission's claims. All these protocols terminate, so they differ only in
- * safety.
+ * Part B: tests the submission's claims (its invariants and temporal properties) on the lab's
+ * protocols. All these protocols terminate, so they differ only in safety.
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 

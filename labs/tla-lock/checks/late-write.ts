@@ -1,4 +1,7 @@
-/** The check that parts B and C share. */
+/**
+ * Checks that the submission's invariants detect a write with a stale lease. Parts B and C share
+ * it.
+ */
 import type { ModelCheck } from 'faultlab';
 
 /**

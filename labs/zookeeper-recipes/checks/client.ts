@@ -1,4 +1,7 @@
-/** A client that runs the submission with a session of its own, and faults at its requests. */
+/**
+ * A client that runs the submission with a session of its own, and helpers that inject faults into
+ * its requests.
+ */
 import { type Drill, type ServerOf, sleep, ZooKeeperError } from 'faultlab';
 import { LOCK, REGISTER, SCRATCH } from '../contract.ts';
 
@@ -48,7 +51,10 @@ export class Client {
     return new Client(drill, name, await server.connect());
   }
 
-  /** Makes an argument of `call`. These methods of the target suffer the client's fault. */
+  /**
+   * Wraps `target` as an argument for `call`. The client's fault is injected into the listed
+   * methods.
+   */
   handleOf(target: object, methods: readonly string[]) {
     const wrap =
       (op: string) =>
@@ -76,7 +82,7 @@ export async function connectionLoss(op: string): Promise<never> {
   throw new ZooKeeperError({ code: 'connection-loss', message: `${op}: connection-loss` });
 }
 
-/** Runs `action`, in which one request of the client suffers the fault. */
+/** Runs `action`, and injects the fault into one request of the client. */
 type WithFault = <T>(client: Client, fault: Fault, action: () => Promise<T>) => Promise<T>;
 
 /**

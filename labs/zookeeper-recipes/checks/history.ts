@@ -1,4 +1,4 @@
-/** Records what an experiment asks of the register, and what the servers answer. */
+/** Records the history of an experiment's reads and writes of the register. */
 import type { Operation, ZooKeeperError } from 'faultlab';
 import { REGISTER } from '../contract.ts';
 import type { ZooKeeperDrill } from './client.ts';

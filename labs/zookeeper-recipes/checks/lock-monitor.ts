@@ -1,12 +1,12 @@
 /** Calls the submission's lock, tracks who holds it, and checks each answer. */
-import { type Hold, LOCK } from '../contract.ts';
+import { LOCK, type LockHandle } from '../contract.ts';
 import { violation } from './clauses.ts';
 import type { Client, Session, ZooKeeperDrill } from './client.ts';
 
 export class LockMonitor {
   readonly #drill: ZooKeeperDrill;
   readonly #admin: Session;
-  #holder: { client: Client; hold: Hold } | undefined;
+  #holder: { client: Client; hold: LockHandle } | undefined;
   #lastToken = 0;
   /** The length of the record when the last round ended. */
   #roundStart = 0;
@@ -16,9 +16,9 @@ export class LockMonitor {
     this.#admin = admin;
   }
 
-  async tryAcquire(client: Client): Promise<Hold | undefined> {
+  async tryAcquire(client: Client): Promise<LockHandle | undefined> {
     const drill = this.#drill;
-    const hold = await client.call<Hold>('acquire');
+    const hold = await client.call<LockHandle>('acquire');
     drill.note(
       `${client.name} ${hold ? `gets the lock, with token ${hold.token}` : 'does not get the lock'}`,
     );
@@ -53,11 +53,11 @@ export class LockMonitor {
   }
 
   /** Acquires a lock that is free. */
-  async acquire(client: Client): Promise<Hold> {
+  async acquire(client: Client): Promise<LockHandle> {
     return (await this.tryAcquire(client)) ?? this.expectHeld();
   }
 
-  async expectHeld(): Promise<Hold> {
+  async expectHeld(): Promise<LockHandle> {
     if (this.#holder) return this.#holder.hold;
     this.#dropPastRoundsFromStory();
     const children = (await this.#admin.children(LOCK)).join(', ') || 'no children';

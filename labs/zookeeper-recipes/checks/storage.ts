@@ -1,5 +1,5 @@
 /** The storage that the lock protects, and the checks of the submission's writes to it. */
-import type { Hold, Storage, StoredValue } from '../contract.ts';
+import type { LockHandle, Storage, StoredValue } from '../contract.ts';
 import { violation } from './clauses.ts';
 import type { Client, ZooKeeperDrill } from './client.ts';
 
@@ -15,7 +15,7 @@ export class MonitoredStorage {
   }
 
   /** A former holder may succeed, but only before a later one has written. */
-  async write(client: Client, hold: Hold, role: 'holder' | 'former holder'): Promise<void> {
+  async write(client: Client, hold: LockHandle, role: 'holder' | 'former holder'): Promise<void> {
     const value = `${client.name}-${++this.#writes}`;
     let isStored = false;
     let overwritten: string | undefined;

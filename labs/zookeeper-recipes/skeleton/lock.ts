@@ -1,12 +1,12 @@
 /** A lock of ephemeral znodes, and the fence for what it protects. You write this. */
 import type { Session, ZooKeeperCluster } from 'faultlab/zookeeper';
-import { type Hold, LOCK, type Storage } from './contract.ts';
+import { LOCK, type LockHandle, type Storage } from './contract.ts';
 
 /** Takes the lock if it is free. Does not wait for it: undefined when another has it. */
 export async function acquire(
   _cluster: ZooKeeperCluster,
   session: Session,
-): Promise<Hold | undefined> {
+): Promise<LockHandle | undefined> {
   // TODO(B1): a child of LOCK that ends with the session.
   void [session, LOCK];
   return undefined;
@@ -15,7 +15,7 @@ export async function acquire(
 export async function release(
   _cluster: ZooKeeperCluster,
   session: Session,
-  hold: Hold,
+  hold: LockHandle,
 ): Promise<void> {
   // TODO(B1): free the lock, if it is still yours.
   void [session, hold];
@@ -25,7 +25,7 @@ export async function release(
 export async function write(
   _cluster: ZooKeeperCluster,
   session: Session,
-  hold: Hold,
+  hold: LockHandle,
   storage: Storage,
   value: string,
 ): Promise<boolean> {

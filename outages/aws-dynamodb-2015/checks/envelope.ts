@@ -3,17 +3,20 @@ import type { Envelope } from 'faultlab';
 import { DEFAULT_SETTINGS } from './region.ts';
 
 /** A larger region asks half as often, so that its load is a fifth of the capacity, too. */
-const LARGER = { ...DEFAULT_SETTINGS, renewEveryMs: 60_000 };
-const LARGER_ANSWERS = { ...LARGER, answerMs: 2 * DEFAULT_SETTINGS.answerMs };
+const LARGER_REGION_SETTINGS = { ...DEFAULT_SETTINGS, renewEveryMs: 60_000 };
+const LARGER_MEMBERSHIP_SETTINGS = {
+  ...LARGER_REGION_SETTINGS,
+  answerMs: 2 * DEFAULT_SETTINGS.answerMs,
+};
 
 export const USUAL = { nodes: { s: 100, m: 1 }, settings: DEFAULT_SETTINGS };
-export const MORE_SERVERS = { nodes: { s: 200, m: 1 }, settings: LARGER };
-export const LARGER_MEMBERSHIPS = { nodes: USUAL.nodes, settings: LARGER_ANSWERS };
+export const MORE_SERVERS = { nodes: { s: 200, m: 1 }, settings: LARGER_REGION_SETTINGS };
+export const LARGER_MEMBERSHIPS = { nodes: USUAL.nodes, settings: LARGER_MEMBERSHIP_SETTINGS };
 /**
  * Answering all of its servers once takes 24 s of the minute. That leaves so little headroom that
  * it is tested with only one brief cut, and is not in the envelope.
  */
-export const LARGEST = { nodes: MORE_SERVERS.nodes, settings: LARGER_ANSWERS };
+export const LARGEST = { nodes: MORE_SERVERS.nodes, settings: LARGER_MEMBERSHIP_SETTINGS };
 
 /** The regions of the envelope, in the order of its sizes. */
 export const REGIONS = [USUAL, MORE_SERVERS, LARGER_MEMBERSHIPS] as const;

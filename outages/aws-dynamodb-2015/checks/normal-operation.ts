@@ -1,4 +1,4 @@
-/** A repair must cost nothing while nothing is wrong, before an outage and after one. */
+/** Checks that a repair adds no latency or load in normal operation, before and after an outage. */
 import type { Cluster } from 'faultlab';
 import { lastCallsOf } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
@@ -22,34 +22,37 @@ export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forM
   const p99Ms = sorted[Math.floor(sorted.length * 0.99)] ?? Number.POSITIVE_INFINITY;
   const perPeriod = (count: number) =>
     (count * region.renewEveryMs) / region.servers.length / forMs;
-  const asked = region.requests - requests;
-  const leavers = region.leavers.slice(departures);
+  const requestCount = region.requests - requests;
+  const departedServers = region.departedServers.slice(departures);
   cluster.reportMetric(`99 % of the answers within ${p99Ms.toFixed(0)} ms`);
   // Needless requests delay the others. That case is left to the next check, which names the cause.
   const isWasteful = perPeriod(sorted.length) > REQUESTS_PER_PERIOD.max;
-  if (!isWasteful && (absent !== undefined || leavers.length > 0 || p99Ms > LATENCY_MAX_MS))
+  if (!isWasteful && (absent !== undefined || departedServers.length > 0 || p99Ms > LATENCY_MAX_MS))
     cluster.fail({
       kind: 'liveness',
       ruleId: 'calm-latency',
       rule: 'In normal operation all servers are in service, and 99 % of the answers come within 1 s (handout, The contract)',
       evidence:
         absent === undefined
-          ? `${span} servers left the service ${leavers.length} ×; 99 % of ${sorted.length} answers came within ${p99Ms.toFixed(0)} ms`
+          ? `${span} servers left the service ${departedServers.length} ×; 99 % of ${sorted.length} answers came within ${p99Ms.toFixed(0)} ms`
           : `${absent} was still out of service at ${formatRoundedSeconds(fromMs)}`,
       lookAt:
         absent !== undefined
           ? 'does this server still ask, and is it answered?'
-          : leavers.length > asked - sorted.length
+          : departedServers.length > requestCount - sorted.length
             ? 'why does a server leave although no question of it has failed?'
             : 'which servers does the metadata service keep waiting while it could work?',
-      picture: lastCallsOf(cluster, absent ?? leavers[0] ?? region.servers[0]),
+      picture: lastCallsOf(cluster, absent ?? departedServers[0] ?? region.servers[0]),
     });
-  if (perPeriod(asked) < REQUESTS_PER_PERIOD.min || perPeriod(asked) > REQUESTS_PER_PERIOD.max)
+  if (
+    perPeriod(requestCount) < REQUESTS_PER_PERIOD.min ||
+    perPeriod(requestCount) > REQUESTS_PER_PERIOD.max
+  )
     cluster.fail({
       kind: 'liveness',
       ruleId: 'calm-cost',
       rule: 'In normal operation a server asks once a period, ±20 % (handout, The contract)',
-      evidence: `${span} there were ${perPeriod(asked).toFixed(2)} questions per server and period`,
+      evidence: `${span} there were ${perPeriod(requestCount).toFixed(2)} questions per server and period`,
       lookAt:
         region.everCutOff.size === 0
           ? 'how many questions does one confirmation take when nothing is wrong?'

@@ -3,7 +3,7 @@
  * rests on these measurements, never on what the student's code reports.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
-import type { Disturbance, Settings } from '../contract.ts';
+import type { FaultEvent, Settings } from '../contract.ts';
 import type { RetryStormContract } from './types.ts';
 
 const METADATA = 'm1';
@@ -23,7 +23,7 @@ export class Region {
   readonly #confirmedAtMs = new Map<string, number>();
   readonly #cuts = new Set<ReadonlySet<string>>();
   readonly #everCutOff = new Set<string>();
-  readonly #leavers: string[] = [];
+  readonly #departedServers: string[] = [];
   #networkBackAtMs = 0;
   #settings: Settings;
   #cpus = CPUS;
@@ -67,12 +67,12 @@ export class Region {
 
   /** How often a server has left the service. */
   get departures(): number {
-    return this.#leavers.length;
+    return this.#departedServers.length;
   }
 
   /** The server of each departure, in order of time. */
-  get leavers(): readonly string[] {
-    return this.#leavers;
+  get departedServers(): readonly string[] {
+    return this.#departedServers;
   }
 
   /** Requests sent so far, in the whole region. */
@@ -137,7 +137,7 @@ export class Region {
   }
 
   /** Injects the fault of a trigger event now, and ends it after its duration. */
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
@@ -197,7 +197,7 @@ export class Region {
     this.#cluster.markChart(`questions are held back for ${forMs / 1000} s`);
     this.#cluster.cut(this.servers, METADATA);
     this.#cluster.after(forMs, () => {
-      this.#cluster.mend(this.servers, METADATA);
+      this.#cluster.healLink(this.servers, METADATA);
       this.#cluster.markChart('questions are let in again');
     });
   }
@@ -208,8 +208,8 @@ export class Region {
     const others = [...this.#cuts];
     const freed = [...cut].filter((server) => !others.some((other) => other.has(server)));
     if (freed.length === 0) return;
-    cluster.mend(freed, METADATA);
-    cluster.mend(METADATA, freed);
+    cluster.healLink(freed, METADATA);
+    cluster.healLink(METADATA, freed);
     cluster.markChart(others.length === 0 ? MARKS.back : `${MARKS.back} for ${freed.length}`);
     for (const server of freed) cluster.invoke(server, 'networkIsBack');
   }
@@ -231,7 +231,7 @@ export class Region {
   #onEmit(...[node, name, value]: Emitted<RetryStormContract>): void {
     if (name === 'left') {
       this.#outSinceMs.set(node, this.#cluster.nowMs);
-      this.#leavers.push(node);
+      this.#departedServers.push(node);
     }
     if (name !== 'confirmed') return;
     this.#outSinceMs.delete(node);

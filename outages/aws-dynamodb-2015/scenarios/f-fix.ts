@@ -64,7 +64,7 @@ export function oneServerCutOff(cluster: RegionCluster): void {
   const { departures } = region;
   region.cutOff([isolated], 150_000);
   runUntilBackFor(cluster, RECOVERY_MS + 1000);
-  const others = region.leavers.slice(departures).filter((server) => server !== isolated);
+  const others = region.departedServers.slice(departures).filter((server) => server !== isolated);
   if (others.length > 0)
     cluster.fail({
       kind: 'liveness',
@@ -89,7 +89,7 @@ export function outageAfterOutage(cluster: RegionCluster): void {
   expectNormalAgain(cluster);
 }
 
-/** For how long the network is back between two cuts: for no answer, for some, and for most. */
+/** The gaps between two cuts, which leave time for no replies, some replies, or most of them. */
 export const FLAP_GAPS_MS = [50, 1500, 8000];
 
 /** The network comes and goes, and then stays away while memberships of every age expire. */

@@ -23,7 +23,10 @@ const DOWN_SHARE = 0.05;
 const CAPACITY_FACTOR = 4;
 
 /** Runs until a minute after the trigger is over, and checks that the region is down. */
-function runTrigger(cluster: Cluster<RetryStormContract>): { region: Region; askedPerS: number } {
+function runTrigger(cluster: Cluster<RetryStormContract>): {
+  region: Region;
+  baselineRequestsPerS: number;
+} {
   const region = new Region(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
     region.injectFault(event),
@@ -36,7 +39,7 @@ function runTrigger(cluster: Cluster<RetryStormContract>): { region: Region; ask
   // reply.
   cluster.run(triggerEndMs(events) + 60_000 - cluster.nowMs);
   expectDown(cluster, region, 'collapse', 'the trigger takes the region down');
-  return { region, askedPerS: usualRequestsPerS };
+  return { region, baselineRequestsPerS: usualRequestsPerS };
 }
 
 function expectDown(
@@ -63,7 +66,7 @@ const LOOK_AT = {
 };
 
 export function staysDown(cluster: Cluster<RetryStormContract>): void {
-  const { region, askedPerS } = runTrigger(cluster);
+  const { region, baselineRequestsPerS } = runTrigger(cluster);
   const before = { atMs: cluster.nowMs, ...countersOf(region) };
   for (let second = 0; second < 180; second++) {
     cluster.run(1000);
@@ -75,7 +78,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   const utilisation = (now.workedMs - before.workedMs) / (region.cpus * seconds * 1000);
   const answers = now.replies - before.replies;
   const inTime = (now.confirmed - before.confirmed) / Math.max(1, answers);
-  const amplification = (now.requests - before.requests) / seconds / askedPerS;
+  const amplification = (now.requests - before.requests) / seconds / baselineRequestsPerS;
   cluster.reportMetric(
     `from ${formatRoundedSeconds(before.atMs)} on: CPUs ${percent(utilisation)} busy, ${percent(inTime)} of the answers in time, ${amplification.toFixed(0)} × the questions`,
   );
@@ -94,7 +97,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   cluster.expect(amplification >= 10, {
     ruleId: 'amplification',
     rule: 'The goal: questions are asked at ten times the usual rate or more (handout, The contract)',
-    evidence: `${((now.requests - before.requests) / seconds).toFixed(1)} questions a second, usually ${askedPerS.toFixed(1)}`,
+    evidence: `${((now.requests - before.requests) / seconds).toFixed(1)} questions a second, usually ${baselineRequestsPerS.toFixed(1)}`,
     lookAt: 'how often does one server ask while nobody answers?',
   });
 }

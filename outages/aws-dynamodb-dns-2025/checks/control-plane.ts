@@ -3,7 +3,7 @@
  * faults into the enactors, and measures. No measurement relies on what the student's code reports.
  */
 import { type Emitted, nodesOfKind, type WireMessage } from 'faultlab';
-import type { Disturbance, Plan } from '../contract.ts';
+import type { FaultEvent, Plan } from '../contract.ts';
 import type { DnsCluster, DnsRaceContract } from './types.ts';
 
 const DNS = 'd1';
@@ -128,7 +128,7 @@ export class ControlPlane {
     return this.#removedBy.get(plan);
   }
 
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'stall-enactor':

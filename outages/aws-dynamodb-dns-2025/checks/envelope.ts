@@ -1,4 +1,7 @@
-/** What a repair must withstand. Some enactor must always run, so the faults are episodes. */
+/**
+ * The faults that a repair must withstand. At least one enactor must always run, so they are
+ * injected in sequence, one per `Episode`.
+ */
 import type { Envelope } from 'faultlab';
 
 export const NODES = { d: 1, p: 1, e: 3 };

@@ -1,10 +1,10 @@
 /**
- * An episode is one fault of the network, from a store with a stable leader to one with a stable
- * leader. Episodes do not overlap, as the contract allows an election after each.
+ * Fault episodes: each injects one network fault, and begins and ends with a stable leader.
+ * Episodes do not overlap, as the contract allows an election after each.
  */
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { askWhyNoSuccessor } from '../feedback/evidence.ts';
+import { hintForNoSuccessor } from '../feedback/evidence.ts';
 import {
   AFTER_HEAL_MS,
   expectHubLeads,
@@ -64,7 +64,7 @@ export function replaceLeader(cluster: StoreCluster, { how }: { readonly how: Lo
     about: { sinceMs: cutAtMs },
     rule: NEW_LEADER_RULE,
     evidence: `since ${formatRoundedSeconds(cutAtMs)} the leader ${leader} ${how}; three members reach each other, and nobody was elected`,
-    lookAt: askWhyNoSuccessor(store, leader, cutAtMs),
+    lookAt: hintForNoSuccessor(store, leader, cutAtMs),
   });
   cluster.run(STABLE_LEADER_MS);
   expectNoElection(cluster, store, fromMs);

@@ -1,7 +1,11 @@
 /** The rules of part F: when a leader must stay, when it must go, and what is written meanwhile. */
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { askWhyDeposed, askWhyNoSuccessor, describeElections } from '../feedback/evidence.ts';
+import {
+  describeElections,
+  hintForDeposedLeader,
+  hintForNoSuccessor,
+} from '../feedback/evidence.ts';
 import { type Link, Store } from './store.ts';
 import type { PartialPartitionContract } from './types.ts';
 
@@ -125,7 +129,7 @@ export function expectNewLeader(
     about: { sinceMs: fromMs - NEW_LEADER_MS },
     rule: NEW_LEADER_RULE,
     evidence: `${situation}; ${before} led before. From ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${writes}; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
-    lookAt: askWhyNoSuccessor(store, before, fromMs - NEW_LEADER_MS),
+    lookAt: hintForNoSuccessor(store, before, fromMs - NEW_LEADER_MS),
   });
   expectNoElection(cluster, store, fromMs);
 }
@@ -160,7 +164,7 @@ export function expectWritten(
     about: { sinceMs: fromMs },
     rule: `While a majority hears the leader, ${formatPercent(HEALTHY_PERCENT)} of the reports are written (handout, The contract)`,
     evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(written)}; ${describeElections(store, fromMs)}`,
-    lookAt: askWhyDeposed(store, fromMs),
+    lookAt: hintForDeposedLeader(store, fromMs),
   });
 }
 
@@ -180,6 +184,6 @@ export function expectNoElection(
       first === undefined
         ? `${span} ${store.leader} stopped leading, and nobody was elected`
         : `${span} ${describeElections(store, fromMs)}; the first of them was ${first.name} at ${formatRoundedSeconds(first.atMs)}, in term ${first.term}`,
-    lookAt: askWhyDeposed(store, fromMs),
+    lookAt: hintForDeposedLeader(store, fromMs),
   });
 }

@@ -72,8 +72,8 @@ export class OwnRaft {
     }
     this.#cluster.after(forMs, () => {
       for (const [a = '', b = ''] of pairs) {
-        this.#cluster.mend(a, b);
-        this.#cluster.mend(b, a);
+        this.#cluster.healLink(a, b);
+        this.#cluster.healLink(b, a);
       }
     });
   }

@@ -3,7 +3,7 @@
  * which links are cut. No measurement relies on what the student's code reports.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
-import type { Disturbance } from '../contract.ts';
+import type { FaultEvent } from '../contract.ts';
 import type { PartialPartitionContract } from './types.ts';
 
 const REPORT_EVERY_MS = 200;
@@ -112,13 +112,13 @@ export class Store {
   }
 
   /** Injects the fault of a trigger event, until `forMs` later or until {@link endFault}. */
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     this.beginFault(event);
     this.#cluster.after(event.forMs, () => this.endFault(event));
   }
 
   /** The fault lasts until {@link endFault}. */
-  beginFault(event: Disturbance): void {
+  beginFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
@@ -146,7 +146,7 @@ export class Store {
     }
   }
 
-  endFault(event: Disturbance): void {
+  endFault(event: FaultEvent): void {
     if (event.do === 'cut') this.#healBothWays(`n${event.a}`, `n${event.b}`);
     if (event.do === 'isolate') this.#healBothWays(`n${event.a}`, this.#others(`n${event.a}`));
     if (event.do === 'hang') this.#cluster.resume(`n${event.a}`);
@@ -168,7 +168,7 @@ export class Store {
     this.#cluster.markChart(`dead in one direction: ${names}`);
     for (const [a, b] of links) this.#cluster.cut(`n${a}`, `n${b}`);
     this.#cluster.after(forMs, () => {
-      for (const [a, b] of links) this.#cluster.mend(`n${a}`, `n${b}`);
+      for (const [a, b] of links) this.#cluster.healLink(`n${a}`, `n${b}`);
     });
   }
 
@@ -209,8 +209,8 @@ export class Store {
   }
 
   #healBothWays(name: string, others: string | readonly string[]): void {
-    this.#cluster.mend(name, others);
-    this.#cluster.mend(others, name);
+    this.#cluster.healLink(name, others);
+    this.#cluster.healLink(others, name);
   }
 
   #onEmit(...[name, output, value]: Emitted<PartialPartitionContract>): void {

@@ -1,9 +1,12 @@
-/** Evidence and questions for the findings of part F. */
+/** Evidence and hints for the findings of part F. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import type { Store } from '../checks/store.ts';
 
-/** Asks about the rule that failed: either the leader resigned, or another member campaigned. */
-export function askWhyDeposed(store: Store, fromMs: number): string {
+/**
+ * The hint depends on the rule that failed: either the leader resigned, or another member
+ * campaigned.
+ */
+export function hintForDeposedLeader(store: Store, fromMs: number): string {
   const first = store.firstDisruption(fromMs);
   if (first === undefined) return 'who should have been leading by then?';
   return first.output === 'campaigns'
@@ -17,7 +20,7 @@ export function describeElections(store: Store, fromMs: number): string {
   return `${length} leader${length === 1 ? ' was' : 's were'} elected`;
 }
 
-export function askWhyNoSuccessor(store: Store, leader: string, fromMs: number): string {
+export function hintForNoSuccessor(store: Store, leader: string, fromMs: number): string {
   return store.isStillLeader(leader, fromMs)
     ? `${leader} still regards itself as the leader: when does it resign?`
     : 'who could win an election now, does it ask, and who refuses it?';

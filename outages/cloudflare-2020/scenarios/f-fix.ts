@@ -55,8 +55,8 @@ export function threeDeadLinks(cluster: Cluster<PartialPartitionContract>): void
 }
 
 /**
- * F2: three members hear each other; each of the two others hears one of them, and one of these
- * leads.
+ * F2: three members, including the leader, are fully connected. The other two reach only one of
+ * them each.
  */
 export function twoBarelyConnected(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
@@ -82,7 +82,7 @@ export function starTopology(cluster: Cluster<PartialPartitionContract>): void {
 }
 
 /** F4: the leader's messages arrive, but it receives none from other members. */
-export function deafLeader(cluster: Cluster<PartialPartitionContract>): void {
+export function leaderInboundCut(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   store.cutInbound(store.leader);
   expectNewLeader(cluster, store, `${store.leader} hears nobody, and is heard`);
@@ -215,8 +215,8 @@ export function failedCandidate(cluster: Cluster<PartialPartitionContract>): voi
   const [follower = ''] = without(store.members, oldLeader, candidate, store.leader);
   const fromMs = cluster.nowMs;
   cluster.markChart(`the link ${candidate}–${follower} works again`);
-  cluster.mend(candidate, follower);
-  cluster.mend(follower, candidate);
+  cluster.healLink(candidate, follower);
+  cluster.healLink(follower, candidate);
   cluster.run(STABLE_LEADER_MS);
   expectNoElection(cluster, store, fromMs);
 }

@@ -54,8 +54,8 @@ export function everyTopology(cluster: StoreCluster): void {
 }
 
 /**
- * A leader that is still heard is replaced only if it resigns. That is needed six times, so one of
- * the five members must do it twice.
+ * A leader whose heartbeats still arrive is replaced only if it steps down. That is needed six
+ * times, so one of the five members must do it twice.
  */
 const LOSSES: readonly LossOfMajority[] = [
   ...ENVELOPE.inputs.how,

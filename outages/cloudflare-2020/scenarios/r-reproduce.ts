@@ -7,7 +7,7 @@ import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { Store } from '../checks/store.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
-import type { Disturbance, Trigger } from '../contract.ts';
+import type { FaultEvent, Trigger } from '../contract.ts';
 
 const TIMES = { atMs: [10_000, 20_000], forMs: [0, 60_000] } as const;
 const MEMBER_RANGE = [1, 5] as const;
@@ -73,7 +73,7 @@ function describeElections(store: Store, fromMs: number): string {
 
 /** The budget gives the ranges; it cannot say that members are whole numbers. */
 function expectWholeNumbers(cluster: Cluster<PartialPartitionContract>, events: Trigger): void {
-  const hasValidMembers = (event: Disturbance) =>
+  const hasValidMembers = (event: FaultEvent) =>
     event.do === 'slow' || (Number.isInteger(event.a) && (event.do !== 'cut' || isLink(event)));
   const bad = events.find((event) => !hasValidMembers(event));
   cluster.expect(bad === undefined, {
@@ -85,14 +85,14 @@ function expectWholeNumbers(cluster: Cluster<PartialPartitionContract>, events: 
   });
 }
 
-const touches = (event: Disturbance, member: number) =>
+const touches = (event: FaultEvent, member: number) =>
   event.do === 'cut' && (event.a === member || event.b === member);
 
 const isLink = ({ a, b }: { readonly a: number; readonly b: number }) =>
   Number.isInteger(b) && a !== b;
 
 /** R1: leaders come and go, and the databases that depend on the store fail over needlessly. */
-export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): void {
+export function leaderChurn(cluster: Cluster<PartialPartitionContract>): void {
   const { store, events, fromMs, untilMs, leaders } = runTrigger(cluster);
   const refused = 100 - store.writtenPercent(fromMs);
   const lastLeaders = store.electionsSince(untilMs - OUTAGE_MIN_MS).length;
@@ -143,7 +143,7 @@ const SETTLE_WITHIN_MS = 180_000;
 const PAUSE_MS = 5000;
 
 /** R2: with any one of the links intact, a member that all others hear becomes the leader. */
-export function everyLinkCounts(cluster: Cluster<PartialPartitionContract>): void {
+export function triggerIsMinimal(cluster: Cluster<PartialPartitionContract>): void {
   const { store, events } = runTrigger(cluster);
   cluster.run(triggerEndMs(events) + PAUSE_MS - cluster.nowMs);
   for (const omitted of events) {
@@ -154,7 +154,7 @@ export function everyLinkCounts(cluster: Cluster<PartialPartitionContract>): voi
     cluster.expect(settles, {
       ruleId: 'superfluous',
       rule: `The goal: with any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STABLE_LEADER_MS)} (handout, The contract)`,
-      evidence: `without ${describeDisturbance(omitted)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
+      evidence: `without ${describeFault(omitted)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
       lookAt: 'which of your dead links does nobody miss?',
     });
     for (const event of others) store.endFault(event);
@@ -178,7 +178,7 @@ function settlesWithin(
   }
 }
 
-function describeDisturbance(event: Disturbance): string {
+function describeFault(event: FaultEvent): string {
   if (event.do === 'cut') return `the cut between n${event.a} and n${event.b}`;
   return event.do === 'slow' ? 'the slow messages' : `what happens to n${event.a}`;
 }

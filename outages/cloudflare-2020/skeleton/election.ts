@@ -1,14 +1,14 @@
 /**
- * When a member campaigns, whose request for a vote it reads, and when it stops leading: as in Figure
- * 2. You repair it in part F. Part R always runs on this version.
+ * The election rules of Figure 2: when to campaign, which vote requests to consider, and when to
+ * step down. You repair it in part F. Part R always runs on this version.
  */
-import type { RequestVoteArgs, Rules, Self } from './contract.ts';
+import type { MemberHandle, RequestVoteArgs, Rules } from './contract.ts';
 
 export class Election implements Rules {
   readonly timeoutMs: readonly [number, number] = [1000, 2000];
-  readonly #self: Self;
+  readonly #self: MemberHandle;
 
-  constructor(self: Self) {
+  constructor(self: MemberHandle) {
     this.#self = self;
   }
 

@@ -1,4 +1,7 @@
-/** What a repair must withstand. Files age, so bad ones must be rare, and faults are episodes. */
+/**
+ * The faults that a repair must withstand. Feature files go stale, so bad ones must be rare, and
+ * faults come one at a time, as episodes.
+ */
 import type { Envelope } from 'faultlab';
 import { BAD_FILES, type BadFile } from './files.ts';
 

@@ -1,19 +1,19 @@
-/** What the database may return in place of the right features. */
+/** Bad and unusual feature files, as transforms of the correct features. */
 import type { Feature } from '../contract.ts';
 
-export type Distortion = (features: readonly Feature[]) => readonly Feature[];
+export type FeatureTransform = (features: readonly Feature[]) => readonly Feature[];
 
 const scaleWeights = (features: readonly Feature[], times: number) =>
   features.map(({ name, weight }) => ({ name, weight: times * weight }));
 
 const withWeight =
-  (index: number, weight: number): Distortion =>
+  (index: number, weight: number): FeatureTransform =>
   (features) =>
     features.with(index, { name: features.at(index)?.name ?? '', weight });
 
 /** Adds features that no visitor shows, up to `count`, which together have `weight` of the 100. */
 export const withRareFeatures =
-  (count: number, weight: number): Distortion =>
+  (count: number, weight: number): FeatureTransform =>
   (features) => {
     const length = count - features.length;
     const rare = Array.from({ length }, (_, i) => ({
@@ -39,6 +39,6 @@ export const BAD_FILES = {
   'a weight of minus a million': withWeight(5, -1_000_000),
   'weights that are all 0': (features) => scaleWeights(features, 0),
   'weights that are three times too large': (features) => scaleWeights(features, 3),
-} satisfies Record<string, Distortion>;
+} satisfies Record<string, FeatureTransform>;
 
 export type BadFile = keyof typeof BAD_FILES;

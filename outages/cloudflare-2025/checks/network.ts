@@ -3,7 +3,7 @@
  * which faults hit the edges, and how visitors were served.
  */
 import { type Emitted, nodesOfKind } from 'faultlab';
-import type { Disturbance, Feature, FeatureFile } from '../contract.ts';
+import type { FaultEvent, Feature, FeatureFile } from '../contract.ts';
 import type { EdgeCluster, FeatureFileContract } from './types.ts';
 
 const GENERATOR = 'g1';
@@ -45,8 +45,8 @@ export class Network {
   #crashes = 0;
   #changedShards = 0;
   #otherCause: string | undefined;
-  /** Distorts the features that the database returns, while a fault is active. */
-  #distort: ((features: readonly Feature[]) => readonly Feature[]) | undefined;
+  /** Transforms the features that the database returns, while a fault is active. */
+  #transform: ((features: readonly Feature[]) => readonly Feature[]) | undefined;
 
   constructor(cluster: EdgeCluster) {
     this.#cluster = cluster;
@@ -108,10 +108,7 @@ export class Network {
     return this.#crashes;
   }
 
-  /**
-   * The version of the newest file, and how many edges were last sent one that is three or more
-   * older.
-   */
+  /** The version of the newest file, and how many edges are three or more versions behind it. */
   get rolloutProgress(): { readonly newest: number; readonly behind: number } {
     const newest = this.#lastFile.version;
     return {
@@ -130,7 +127,7 @@ export class Network {
     return this.#otherCause;
   }
 
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'change-permissions':
@@ -180,13 +177,13 @@ export class Network {
       this.#cluster.invoke(DATABASE, 'changePermissions', shard, copies);
   }
 
-  /** Makes the database return distorted features, or correct ones again with `undefined`. */
-  distortFeatures(
+  /** Makes the database return transformed features, or correct ones again with `undefined`. */
+  setFeatureTransform(
     description: string,
-    distort: ((features: readonly Feature[]) => readonly Feature[]) | undefined,
+    transform: ((features: readonly Feature[]) => readonly Feature[]) | undefined,
   ): void {
     this.#cluster.markChart(description);
-    this.#distort = distort;
+    this.#transform = transform;
     this.#publishFeatures();
   }
 
@@ -228,7 +225,7 @@ export class Network {
   }
 
   /** The operators' remedy: stop generating files, and load an old one everywhere. */
-  restoreByHand(): void {
+  rollBackManually(): void {
     this.#cluster.markChart('no more new files, and an old one everywhere');
     this.#cluster.pause(GENERATOR);
     for (const edge of this.edges) this.#cluster.invoke(edge, 'load', this.#firstFile);
@@ -261,7 +258,7 @@ export class Network {
 
   #publishFeatures(): void {
     const features = this.#botFeatures;
-    this.#cluster.invoke(DATABASE, 'write', this.#distort?.(features) ?? features);
+    this.#cluster.invoke(DATABASE, 'write', this.#transform?.(features) ?? features);
     const names = features.map(({ name }) => name);
     for (const edge of this.edges) this.#cluster.invoke(edge, 'bots', names);
   }

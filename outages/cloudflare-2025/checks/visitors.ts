@@ -1,7 +1,7 @@
 /** The checks of part F: how visitors were served, overall and per edge. */
 import { lastCalls } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
-import { askWhyMisjudged, summarize } from '../feedback/evidence.ts';
+import { hintForMisclassification, summarize } from '../feedback/evidence.ts';
 import {
   FILE_EVERY_MS,
   type Network,
@@ -58,8 +58,8 @@ function runOneFile(cluster: EdgeCluster, network: Network): void {
         : `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(rightly)} were; ${served.botsPassed} bots passed, and ${served.peopleBlocked} people were blocked; the newest file is ${newest}, and ${behind} edges have one that is three or more older`,
       lookAt: isDown
         ? 'what may be wrong with a file, and what does an edge do then?'
-        : askWhyMisjudged(network, served, CORRECT_SHARE_MIN),
-      picture: lastCalls(cluster, { title: 'of the rollout', pick: () => true, gist: summarize }),
+        : hintForMisclassification(network, served, CORRECT_SHARE_MIN),
+      picture: lastCalls(cluster, { title: 'of the rollout', pick: () => true, summarize }),
     });
 }
 
@@ -84,7 +84,7 @@ function expectNoEdgeLeftBehind(cluster: EdgeCluster, network: Network): void {
       picture: lastCalls(cluster, {
         title: `to ${edge}`,
         pick: ({ to }) => to === edge,
-        gist: summarize,
+        summarize,
       }),
     });
   }

@@ -1,6 +1,6 @@
 /**
- * Diagnoses misjudged visitors. The rollout of the last files shows which step is at fault: how an
- * edge loads a file, or how the rollout judges its canaries.
+ * Diagnoses misclassified visitors. The rollout of the last files shows which step is at fault: how
+ * an edge loads a file, or how the rollout judges its canaries.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, type Exchange, exchangesOf, type Trace } from '../../../labs/kit/exchanges.ts';
@@ -21,7 +21,7 @@ interface FileRollout {
   readonly firstWaveSize: number;
   readonly edgesReached: number;
   /** The time until more edges than the canaries had it, or 0 if that never happened. */
-  readonly trialMs: number;
+  readonly canaryMs: number;
   /** The health reports of the first wave; undefined for an edge that did not answer. */
   readonly healthReports: readonly (Health | undefined)[];
 }
@@ -49,19 +49,22 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
       .slice(-2)
       .map((rollout) => ({ atMs: rollout.atMs, text: describeFile(rollout) })),
     lookAt:
-      askIfTooRare(rollouts, atMs) ??
-      (last.flaw ? askAboutBadFile(last, isRestarted) : askAboutGoodFile(last)),
+      hintForStalledRollout(rollouts, atMs) ??
+      (last.flaw ? hintForBadFile(last, isRestarted) : hintForGoodFile(last)),
   };
 }
 
-function askIfTooRare(rollouts: readonly FileRollout[], nowMs: number): string | undefined {
+function hintForStalledRollout(
+  rollouts: readonly FileRollout[],
+  nowMs: number,
+): string | undefined {
   const { atMs, file } = rollouts.at(-1) as FileRollout;
   if (atMs < nowMs - 2 * FILE_EVERY_MS)
     return `no file since ${file.version} was given to any edge: what keeps the rollout from trying the next one?`;
-  const slow = rollouts.findLast(({ trialMs }) => trialMs > 2 * FILE_EVERY_MS);
+  const slow = rollouts.findLast(({ canaryMs }) => canaryMs > 2 * FILE_EVERY_MS);
   return (
     slow &&
-    `file ${slow.file.version} went on only after ${Math.round(slow.trialMs / 1000)} s: how long does the rollout watch its first edges?`
+    `file ${slow.file.version} went on only after ${Math.round(slow.canaryMs / 1000)} s: how long does the rollout watch its first edges?`
   );
 }
 
@@ -78,7 +81,7 @@ function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number
     .filter(between(0, first.atMs))
     .findLast(({ facts }) => facts.called?.method === 'bots')?.facts.called?.args[0];
   const edges = [...new Set(loads.map(({ to }) => to))];
-  const trialMs = (loads.find(({ to }) => to === edges[CANARIES_MAX]) ?? first).atMs - first.atMs;
+  const canaryMs = (loads.find(({ to }) => to === edges[CANARIES_MAX]) ?? first).atMs - first.atMs;
   const flaw = flawOf(file, (botFeatures ?? []) as string[]);
   return {
     atMs: first.atMs,
@@ -86,7 +89,7 @@ function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number
     flaw,
     firstWaveSize: firstWave.length,
     edgesReached: edges.length,
-    trialMs,
+    canaryMs,
     healthReports,
   };
 }
@@ -106,7 +109,7 @@ function describeFile({ file: { version, features }, flaw }: FileRollout): strin
   return `file ${version} has ${features.length} features, ${distinct} different ones; ${flaw ? `it is bad: ${flaw}` : 'once each, they tell bots from people'}`;
 }
 
-function askAboutBadFile(
+function hintForBadFile(
   { file, firstWaveSize, edgesReached, healthReports }: FileRollout,
   isRestarted: boolean,
 ): string {
@@ -124,7 +127,7 @@ function askAboutBadFile(
     : `${name} went on, though its first edges did badly: whose health does the rollout count, and what does it take for well?`;
 }
 
-function askAboutGoodFile({
+function hintForGoodFile({
   file,
   firstWaveSize,
   edgesReached,

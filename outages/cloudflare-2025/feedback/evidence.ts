@@ -1,8 +1,8 @@
-/** Evidence and questions for the findings of part F. */
+/** Evidence and hints for the findings of part F. */
 import type { Network, VisitorCounts } from '../checks/network.ts';
 import type { FeatureFile, Health } from '../contract.ts';
 
-export function askWhyMisjudged(
+export function hintForMisclassification(
   network: Network,
   { botsPassed, peopleBlocked }: VisitorCounts,
   correctShareMin: number,

@@ -33,7 +33,7 @@ const PATTERNS = [
 /**
  * This long after a file was made, the canaries have it, but have had too few visitors to judge it.
  */
-const MID_TRIAL_MS = 1500;
+const MID_CANARY_MS = 1500;
 /** What the rare features of a good file weigh together. */
 export const RARE_WEIGHT = 4;
 /** A repair may refuse a good file now and then by chance, so files get time to become fresh. */
@@ -49,7 +49,7 @@ export function survivesDuplicates(copies: number) {
   };
 }
 
-/** The database returns distorted features now and then. */
+/** The database returns bad features now and then. */
 export function survivesBadFiles(badFile: BadFile) {
   return (cluster: EdgeCluster): void => {
     const network = startWithNewPermissions(cluster);
@@ -57,7 +57,7 @@ export function survivesBadFiles(badFile: BadFile) {
     for (let round = 0; round < rounds; round++) {
       beginBadFiles(cluster, badFile);
       runChecked(cluster, bad * FILE_EVERY_MS);
-      network.distortFeatures('the database is right again', undefined);
+      network.setFeatureTransform('the database is right again', undefined);
       runChecked(cluster, good * FILE_EVERY_MS);
     }
     runChecked(cluster, OBSERVE_AFTER_MS);
@@ -75,9 +75,9 @@ export function survivesRestarts(cluster: EdgeCluster): void {
   runChecked(cluster, FILE_EVERY_MS);
   network.restartAQuarter();
   runChecked(cluster, 2 * FILE_EVERY_MS);
-  network.distortFeatures('the database is right again', undefined);
+  network.setFeatureTransform('the database is right again', undefined);
   runChecked(cluster, GOOD_FILES_BETWEEN * FILE_EVERY_MS);
-  cluster.after(MID_TRIAL_MS, () => network.restartCanary());
+  cluster.after(MID_CANARY_MS, () => network.restartCanary());
   runChecked(cluster, OBSERVE_AFTER_MS + EDGE_WRONG_MAX_MS);
 }
 
@@ -108,7 +108,7 @@ export function expectNewBotsDetected(cluster: EdgeCluster, afterMs: number): vo
 export function survivesLostEdges(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   if (caseOf(cluster, ['by place', 'canary']) === 'canary') {
-    cluster.after(MID_TRIAL_MS, () => network.loseCanary());
+    cluster.after(MID_CANARY_MS, () => network.loseCanary());
     survivesBadFilesInARow(cluster, 'features of another product', 1);
   } else network.loseEdges([0, network.edges.length / 2, -1]);
   runChecked(cluster, OBSERVE_AFTER_MS);
@@ -119,11 +119,11 @@ export function survivesLostEdges(cluster: EdgeCluster): void {
  * First come files that block every visitor, and then good files with the maximum number of
  * features.
  */
-export function judgesByEffect(cluster: EdgeCluster): void {
+export function distinguishesBadFiles(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   beginBadFiles(cluster, 'weights that are three times too large');
   runChecked(cluster, 2 * FILE_EVERY_MS);
-  network.distortFeatures(
+  network.setFeatureTransform(
     `the database is right again, and has ${FEATURES_MAX} features`,
     withRareFeatures(FEATURES_MAX, RARE_WEIGHT),
   );
@@ -138,7 +138,7 @@ export function survivesEveryBadFile(cluster: EdgeCluster): void {
   const plausible = new Array<BadFile>(3).fill('features of another product');
   for (const badFile of cluster.draw.shuffle([...ENVELOPE.inputs.badFile, ...plausible]))
     survivesBadFilesInARow(cluster, badFile, 1);
-  network.distortFeatures(
+  network.setFeatureTransform(
     `good files have ${FEATURES_MAX} features`,
     withRareFeatures(FEATURES_MAX, RARE_WEIGHT),
   );
@@ -152,14 +152,14 @@ export function survivesBadFilesInARow(
 ): void {
   beginBadFiles(cluster, badFile);
   runChecked(cluster, count * FILE_EVERY_MS);
-  endDistortion(cluster);
+  restoreFeatures(cluster);
 }
 
-export function endDistortion(cluster: EdgeCluster): void {
-  networkOf(cluster).distortFeatures('files are as usual again', undefined);
+export function restoreFeatures(cluster: EdgeCluster): void {
+  networkOf(cluster).setFeatureTransform('files are as usual again', undefined);
   runChecked(cluster, GOOD_FILES_BETWEEN * FILE_EVERY_MS);
 }
 
 function beginBadFiles(cluster: EdgeCluster, badFile: BadFile): void {
-  networkOf(cluster).distortFeatures(`the database has ${badFile}`, BAD_FILES[badFile]);
+  networkOf(cluster).setFeatureTransform(`the database has ${badFile}`, BAD_FILES[badFile]);
 }

@@ -7,9 +7,9 @@ import { FILE_EVERY_MS, networkOf } from '../checks/network.ts';
 import type { EdgeCluster, FeatureFileContract } from '../checks/types.ts';
 import { runChecked, startWithNewPermissions } from '../checks/visitors.ts';
 import {
-  endDistortion,
   expectNewBotsDetected,
   RARE_WEIGHT,
+  restoreFeatures,
   survivesBadFilesInARow,
 } from './f-fix.ts';
 
@@ -45,12 +45,12 @@ function play(cluster: EdgeCluster, episode: Episode): void {
       survivesBadFilesInARow(cluster, episode.badFile, areEdgesGone ? 1 : episode.badInARow);
       return;
     case 'good files have up to 20 features':
-      network.distortFeatures(
+      network.setFeatureTransform(
         `good files have ${episode.goodFeatures} features`,
         withRareFeatures(episode.goodFeatures, RARE_WEIGHT),
       );
       runChecked(cluster, STALE_AFTER_FILES * FILE_EVERY_MS);
-      endDistortion(cluster);
+      restoreFeatures(cluster);
       return;
     case 'all bots are new':
       expectNewBotsDetected(cluster, draw.int(0, FILE_EVERY_MS));

@@ -89,7 +89,7 @@ export function flapsThenStaysDown(cluster: EdgeCluster): void {
   });
 }
 
-export function oldFileHelps(cluster: EdgeCluster): void {
+export function rollbackRecovers(cluster: EdgeCluster): void {
   const { network } = runTrigger(cluster);
   const down = runOneFile(cluster, network);
   cluster.expect(down <= DOWN_SHARE, {
@@ -98,7 +98,7 @@ export function oldFileHelps(cluster: EdgeCluster): void {
     evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(down)} of the visitors were answered`,
     lookAt: 'does R1 pass?',
   });
-  network.restoreByHand();
+  network.rollBackManually();
   for (let i = 0; i < 6; i++) {
     const answered = runOneFile(cluster, network);
     cluster.expect(answered >= UP_SHARE, {

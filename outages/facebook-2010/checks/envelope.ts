@@ -2,20 +2,20 @@
 import type { Envelope } from 'faultlab';
 import type { Episode } from './episodes.ts';
 
-export const USUAL = { nodes: { w: 100, m: 1, d: 1 }, settings: {} };
+export const DEFAULT_SITE = { nodes: { w: 100, m: 1, d: 1 }, settings: {} };
 export const MORE_SERVERS = { nodes: { w: 200, m: 1, d: 1 }, settings: {} };
-export const SLOW_DATABASE = { nodes: USUAL.nodes, settings: { queryMs: 800 } };
+export const SLOW_DATABASE = { nodes: DEFAULT_SITE.nodes, settings: { queryMs: 800 } };
 
 /**
  * The sites of the envelope, in the order of its sizes. The one with twenty values is not among
  * them: a web server there may not read a value for minutes, so each can change only once.
  */
-export const SITES = [USUAL, SLOW_DATABASE, MORE_SERVERS] as const;
+export const SITES = [DEFAULT_SITE, SLOW_DATABASE, MORE_SERVERS] as const;
 
 const LONGEST_FAULT_S = 60;
 
 export const ENVELOPE: Envelope<Episode> = {
-  sizes: [USUAL.nodes, SLOW_DATABASE.nodes, MORE_SERVERS.nodes],
+  sizes: [DEFAULT_SITE.nodes, SLOW_DATABASE.nodes, MORE_SERVERS.nodes],
   roles: { w: 'web server', m: 'cache', d: 'database' },
   // The faults of an episode must come in a certain order, so they are inputs.
   faults: {},

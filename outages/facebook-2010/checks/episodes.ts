@@ -6,7 +6,7 @@
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { lastRepairCalls } from '../feedback/evidence.ts';
-import { WINDOW_MS, watchedSite } from './pages.ts';
+import { monitoredSite, WINDOW_MS } from './pages.ts';
 import { FRESH_WITHIN_MS, type Site } from './site.ts';
 import type { CacheRepairContract } from './types.ts';
 
@@ -25,8 +25,8 @@ const AWAIT_QUERY_MS = 300_000;
 /** Episodes use values at the boundaries, which the other scenarios draw too rarely or never. */
 const INVALID_LIMITS = [0, 0.5];
 const VALID_LIMITS = [1, 1000, undefined];
-/** Damage makes a version junk, leaves it as it is, or turns it into the next one. */
-const DAMAGED_VERSIONS: readonly ((version: number) => number)[] = [
+/** Corruption replaces the version with garbage, leaves it unchanged, or increments it. */
+const CORRUPT_VERSIONS: readonly ((version: number) => number)[] = [
   () => 2 ** 30,
   (version) => version,
   (version) => version + 1,
@@ -55,12 +55,12 @@ const VALUE_FAULTS = {
       publishAndWait(cluster, site, { inCache: false });
     },
   },
-  'a damaged cache': { begin: damageCache },
+  'a damaged cache': { begin: corruptCache },
   'an empty cache': { begin: (_, site) => site.stopCache(0) },
   'a new value': { begin: (cluster, site) => publishAndWait(cluster, site, { inCache: true }) },
   'one that a damaged cache misses': {
     begin(cluster, site) {
-      damageCache(cluster, site);
+      corruptCache(cluster, site);
       publishAndWait(cluster, site, { inCache: false });
     },
   },
@@ -75,7 +75,7 @@ const CONCURRENT_FAULTS = {
   'four times the pages': ({ nowMs }, site, forMs) =>
     site.injectFault({ do: 'more-pages', times: 4, atMs: nowMs, forMs }),
   'up to four web servers crash as they query': (cluster, _, forMs) =>
-    crashRepairers(cluster, forMs),
+    crashQueryingServers(cluster, forMs),
 } satisfies Record<string, (cluster: SiteCluster, site: Site, forMs: number) => void>;
 
 export type Episode = {
@@ -85,7 +85,7 @@ export type Episode = {
 };
 
 export function runEpisode(cluster: SiteCluster, { trouble, meanwhile, seconds }: Episode): void {
-  const site = watchedSite(cluster);
+  const site = monitoredSite(cluster);
   const { begin, end }: ValueFault = VALUE_FAULTS[trouble];
   begin(cluster, site);
   // A cache that has just been emptied is back by then.
@@ -93,7 +93,7 @@ export function runEpisode(cluster: SiteCluster, { trouble, meanwhile, seconds }
   CONCURRENT_FAULTS[meanwhile](cluster, site, 1000 * seconds);
   cluster.run(1000 * seconds);
   end?.(cluster, site);
-  expectFilled(cluster);
+  expectCacheFilled(cluster);
   restartServers(cluster, site.crashedServers);
 }
 
@@ -109,8 +109,8 @@ function publishInvalid(cluster: SiteCluster, site: Site): void {
   site.publishInvalid({ limit: nextOf(cluster, INVALID_LIMITS) });
 }
 
-function damageCache(cluster: SiteCluster, site: Site): void {
-  site.damageCache(nextOf(cluster, DAMAGED_VERSIONS));
+function corruptCache(cluster: SiteCluster, site: Site): void {
+  site.corruptCache(nextOf(cluster, CORRUPT_VERSIONS));
 }
 
 /** Waits until a page with the older value would be a violation. */
@@ -120,7 +120,7 @@ function publishAndWait(cluster: SiteCluster, site: Site, where: { inCache: bool
 }
 
 /** Crashes the first web servers that send a query in the next `forMs`. */
-export function crashRepairers(cluster: SiteCluster, forMs: number): void {
+export function crashQueryingServers(cluster: SiteCluster, forMs: number): void {
   const untilMs = cluster.nowMs + forMs;
   const lost = new Set<string>();
   cluster.filter(({ kind, method, from }) => {
@@ -138,15 +138,15 @@ export function crashRepairers(cluster: SiteCluster, forMs: number): void {
 
 /** A web server that starts remembers nothing, so the cache must have a valid value now. */
 export function restartServers(cluster: SiteCluster, servers: readonly string[]): void {
-  const site = watchedSite(cluster);
+  const site = monitoredSite(cluster);
   if (servers.length > 0) cluster.markChart(`${servers.length} web servers start again`);
   for (const server of servers) site.restart(server);
   cluster.run(SETTLE_MS);
 }
 
 /** Checks the purpose of the repair. The database must be running, and have valid values. */
-export function expectFilled(cluster: SiteCluster): void {
-  const site = watchedSite(cluster);
+export function expectCacheFilled(cluster: SiteCluster): void {
+  const site = monitoredSite(cluster);
   cluster.runUntil(() => site.isDatabaseKeepingUp, DRAIN_MAX_MS);
   const fromMs = cluster.nowMs;
   while (site.unfilledKey !== undefined && cluster.nowMs < fromMs + FILLED_WITHIN_MS)
@@ -164,7 +164,7 @@ export function expectFilled(cluster: SiteCluster): void {
 
 /** Checks the query rate during `runWithoutFaults`. */
 export function expectFewQueries(cluster: SiteCluster, runWithoutFaults: () => void): void {
-  const site = watchedSite(cluster);
+  const site = monitoredSite(cluster);
   const [fromMs, { queries }] = [cluster.nowMs, site];
   runWithoutFaults();
   const perS = (1000 * (site.queries - queries)) / (cluster.nowMs - fromMs);

@@ -1,11 +1,11 @@
 /**
- * The rules of part F about pages and the load of the database. They are watched for the whole
- * run, so that they hold whatever a scenario does to the site.
+ * Part F's checks on pages and database load. They are monitored for the whole run, so that they
+ * hold whatever a scenario does to the site.
  */
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { isValid, type Settings } from '../contract.ts';
-import { askWhyOutdated, lastRepairCalls } from '../feedback/evidence.ts';
+import { hintForStaleValue, lastRepairCalls } from '../feedback/evidence.ts';
 import { FRESH_WITHIN_MS, Site } from './site.ts';
 import type { CacheRepairContract } from './types.ts';
 
@@ -23,8 +23,8 @@ interface Counts extends Pick<Site, 'pages' | 'pagesMade' | 'queries'> {
   readonly atMs: number;
 }
 
-/** The site of this run. The first call sets it up, and begins to watch it. */
-export function watchedSite(cluster: SiteCluster, settings: Partial<Settings> = {}): Site {
+/** The site of this run. The first call sets it up, and starts monitoring it. */
+export function monitoredSite(cluster: SiteCluster, settings: Partial<Settings> = {}): Site {
   return cluster.state('site', () => {
     const site = new Site(cluster, settings);
     watch(cluster, site);
@@ -41,7 +41,7 @@ function watch(cluster: SiteCluster, site: Site): void {
     if ((samples.length - 1) % SAMPLES_PER_WINDOW === 0) {
       expectFresh(cluster, site);
       for (const window of windowsOf(samples.slice(-2 * SAMPLES_PER_WINDOW)).reverse()) {
-        expectPagesMade(cluster, site, window);
+        expectPagesServed(cluster, site, window);
         expectLoadWithinLimit(cluster, site, window);
       }
     }
@@ -66,7 +66,7 @@ function windowsOf(samples: readonly Counts[]): Counts[] {
 const describeWindow = ({ atMs }: Counts) => `in the 10 s before ${formatRoundedSeconds(atMs)}`;
 const queriesPerS = ({ queries }: Counts) => (1000 * queries) / WINDOW_MS;
 
-function expectPagesMade(cluster: SiteCluster, site: Site, window: Counts): void {
+function expectPagesServed(cluster: SiteCluster, site: Site, window: Counts): void {
   const share = window.pagesMade / Math.max(1, window.pages);
   if (share >= HEALTHY_SHARE) return;
   cluster.fail({
@@ -108,7 +108,7 @@ function expectFresh(cluster: SiteCluster, site: Site): void {
       ? `${used}, which version ${newest.version} had replaced ${formatRoundedSeconds(staleForMs)} earlier`
       : `${used}; the last valid one is ${newest.limit} (version ${newest.version})`,
     lookAt: isOld
-      ? askWhyOutdated(bad)
+      ? hintForStaleValue(bad)
       : isValid(value)
         ? 'nobody has published this value for this key: where does it come from?'
         : 'is each value checked, from the cache and from the database?',

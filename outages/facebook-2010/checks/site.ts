@@ -3,7 +3,7 @@
  * rests on the pages, the messages and the CPU time of the database.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
-import { type Disturbance, isValid, type Settings, type Value } from '../contract.ts';
+import { type FaultEvent, isValid, type Settings, type Value } from '../contract.ts';
 import type { CacheRepairContract } from './types.ts';
 
 const CACHE = 'm1';
@@ -167,7 +167,7 @@ export class Site {
     return this.#published.get(key)?.at(-1) as Publication;
   }
 
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'publish-invalid':
@@ -176,7 +176,7 @@ export class Site {
         break;
       case 'damage-cache':
         this.#otherCause = 'the database never had another value';
-        this.damageCache();
+        this.corruptCache();
         break;
       case 'stop-cache':
         this.#otherCause = `the cache was off for ${event.forMs / 1000} s`;
@@ -220,7 +220,7 @@ export class Site {
   }
 
   /** Corrupts every value in the cache, and maps its version through `versionOf`. */
-  damageCache(versionOf: (version: number) => number = () => 0): void {
+  corruptCache(versionOf: (version: number) => number = () => 0): void {
     this.#cluster.markChart('what the cache has is damaged');
     for (const key of this.#settings.keys) {
       const version = versionOf(this.newestPublication(key).value.version);

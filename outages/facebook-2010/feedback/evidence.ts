@@ -1,11 +1,11 @@
-/** Evidence and questions for the findings of part F. */
+/** Evidence and hints for the findings of part F. */
 import type { Cluster } from 'faultlab';
 import { lastCalls } from '../../../labs/kit/calls.ts';
 import type { BadPage } from '../checks/site.ts';
 import { isValid } from '../contract.ts';
 
-/** Chooses the question by what the cache held when the page was made. */
-export function askWhyOutdated({ cached, newest }: BadPage): string {
+/** Chooses the hint by what the cache held when the page was made. */
+export function hintForStaleValue({ cached, newest }: BadPage): string {
   if (cached === undefined) return 'the cache is empty: who fills it?';
   const { value, by } = cached;
   if (value.version === newest.version)

@@ -4,8 +4,8 @@
  * cache repair must still serve its purpose.
  */
 import type { Cluster } from 'faultlab';
-import { crashRepairers, expectFewQueries, restartServers } from '../checks/episodes.ts';
-import { WINDOW_MS, watchedSite } from '../checks/pages.ts';
+import { crashQueryingServers, expectFewQueries, restartServers } from '../checks/episodes.ts';
+import { monitoredSite, WINDOW_MS } from '../checks/pages.ts';
 import { FRESH_WITHIN_MS, type Site } from '../checks/site.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
@@ -24,7 +24,7 @@ interface InvalidValueOptions {
 /** The scenario of most of part F: an invalid value comes and goes, and no visitor notices. */
 export function survivesInvalidValue({ settings = {}, inCache = true }: InvalidValueOptions = {}) {
   return (cluster: Cluster<CacheRepairContract>): void => {
-    const site = watchedSite(cluster, settings);
+    const site = monitoredSite(cluster, settings);
     cluster.run(WARM_UP_MS);
     const { queries } = site;
     publishAndCorrect(cluster, site, { inCache });
@@ -48,9 +48,9 @@ function publishAndCorrect(
 
 /** A server may go down while it repairs; another must take over. */
 export function survivesCrashes(cluster: Cluster<CacheRepairContract>): void {
-  const site = watchedSite(cluster);
+  const site = monitoredSite(cluster);
   cluster.run(WARM_UP_MS);
-  crashRepairers(cluster, Number.POSITIVE_INFINITY);
+  crashQueryingServers(cluster, Number.POSITIVE_INFINITY);
   site.publishInvalid();
   cluster.run(100_000);
   site.publishValid({ inCache: false });
@@ -62,7 +62,7 @@ export function survivesCrashes(cluster: Cluster<CacheRepairContract>): void {
 
 /** Nobody corrects the value for minutes, and for a part of them queries get no answer. */
 export function survivesLongFault(cluster: Cluster<CacheRepairContract>): void {
-  const site = watchedSite(cluster);
+  const site = monitoredSite(cluster);
   cluster.run(2 * WINDOW_MS);
   site.publishInvalid();
   cluster.run(2 * WINDOW_MS);
@@ -77,9 +77,9 @@ export function survivesLongFault(cluster: Cluster<CacheRepairContract>): void {
  * value.
  */
 export function refillsCache(cluster: Cluster<CacheRepairContract>): void {
-  const site = watchedSite(cluster);
+  const site = monitoredSite(cluster);
   cluster.run(WARM_UP_MS);
-  site.damageCache();
+  site.corruptCache();
   site.publishValid({ inCache: false });
   cluster.run(OBSERVE_AFTER_MS);
   site.stopCache(2000);
@@ -93,7 +93,7 @@ export function refillsCache(cluster: Cluster<CacheRepairContract>): void {
  * an invalid value.
  */
 export function normalOperation(cluster: Cluster<CacheRepairContract>): void {
-  const site = watchedSite(cluster);
+  const site = monitoredSite(cluster);
   expectFewQueries(cluster, () => {
     for (let i = 0; i < 3; i++) {
       cluster.run(WARM_UP_MS);

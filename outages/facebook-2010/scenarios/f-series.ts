@@ -1,15 +1,15 @@
 /** Part F: faults that recur, overlap, or hit only some of the values. */
 import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
-import { SLOW_DATABASE, USUAL } from '../checks/envelope.ts';
+import { DEFAULT_SITE, SLOW_DATABASE } from '../checks/envelope.ts';
 import {
   type Episode,
-  expectFilled,
+  expectCacheFilled,
   expectNormalAgain,
   restartServers,
   runEpisode,
 } from '../checks/episodes.ts';
-import { WINDOW_MS, watchedSite } from '../checks/pages.ts';
+import { monitoredSite, WINDOW_MS } from '../checks/pages.ts';
 import { FRESH_WITHIN_MS, makeKeys } from '../checks/site.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
@@ -30,7 +30,7 @@ const IN_DATABASE_ONLY = 'one that is corrected in the database only';
 /** The last value stays invalid for longer than the usual time to live of ten minutes. */
 export const CORRECTIONS: readonly Series[] = [
   {
-    ...USUAL,
+    ...DEFAULT_SITE,
     episodes: [
       episode(IN_DATABASE_ONLY, 1),
       episode('a new value', 1),
@@ -44,7 +44,7 @@ export const CORRECTIONS: readonly Series[] = [
 
 export const DOUBLE_FAULTS: readonly Series[] = [
   {
-    ...USUAL,
+    ...DEFAULT_SITE,
     episodes: [
       episode('an invalid value', 60, 'the cache stops'),
       episode(IN_DATABASE_ONLY, 60, 'the database stops'),
@@ -77,7 +77,7 @@ export const DOUBLE_FAULTS: readonly Series[] = [
 export function survivesSeries(series: readonly Series[]) {
   return (cluster: Cluster<CacheRepairContract>): void => {
     const { settings, episodes } = caseOf(cluster, series);
-    const site = watchedSite(cluster, settings);
+    const site = monitoredSite(cluster, settings);
     cluster.run(WINDOW_MS);
     for (const each of episodes) runEpisode(cluster, each);
     expectNormalAgain(cluster);
@@ -90,11 +90,11 @@ export function survivesSeries(series: readonly Series[]) {
 function someStayInvalid(cluster: Cluster<CacheRepairContract>): void {
   const keys = makeKeys(20);
   const [uncorrected, corrected, changed] = [keys.slice(0, 3), keys.slice(3, 6), keys.slice(6, 9)];
-  const site = watchedSite(cluster, { keys });
+  const site = monitoredSite(cluster, { keys });
   cluster.run(WINDOW_MS);
   site.stopCache(2000);
   cluster.run(2000);
-  expectFilled(cluster);
+  expectCacheFilled(cluster);
   cluster.run(WINDOW_MS);
   site.publishInvalid({ keys: uncorrected });
   cluster.run(WINDOW_MS);
@@ -107,7 +107,7 @@ function someStayInvalid(cluster: Cluster<CacheRepairContract>): void {
 
 /** Twenty keys multiply the per-key cost of a repair during another fault. */
 function allAreLost(cluster: Cluster<CacheRepairContract>): void {
-  const site = watchedSite(cluster, { keys: makeKeys(20) });
+  const site = monitoredSite(cluster, { keys: makeKeys(20) });
   cluster.run(WINDOW_MS);
   runEpisode(cluster, episode('an empty cache', 20, 'the cache stops'));
   runEpisode(cluster, episode('a damaged cache', 20, 'the database stops'));

@@ -6,7 +6,7 @@ import { type Hunt, planned } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, SITES } from '../checks/envelope.ts';
 import { expectNormalAgain, runEpisode } from '../checks/episodes.ts';
-import { WINDOW_MS, watchedSite } from '../checks/pages.ts';
+import { monitoredSite, WINDOW_MS } from '../checks/pages.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 
 const EPISODES_MAX = 3;
@@ -21,7 +21,7 @@ export const hunts: readonly Hunt<CacheRepairContract>[] = [
     sizes: ENVELOPE.sizes,
     envelope: ENVELOPE,
     prepare(cluster) {
-      watchedSite(cluster, caseOf(cluster, SITES).settings);
+      monitoredSite(cluster, caseOf(cluster, SITES).settings);
       cluster.run(WINDOW_MS);
     },
     // An episode lets time pass, and the next step begins when it is over.

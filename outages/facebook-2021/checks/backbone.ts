@@ -3,7 +3,7 @@
  * ones visitors find, and how long operators take to repair it.
  */
 import { nodesOfKind } from 'faultlab';
-import type { Disturbance } from '../contract.ts';
+import type { FaultEvent } from '../contract.ts';
 import type { BackboneCluster } from './types.ts';
 
 /**
@@ -104,7 +104,7 @@ export class Backbone {
     return this.#cluster.draw.shuffle(from).slice(0, count);
   }
 
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     if (event.do === 'run-command') {
       this.runCommand(this.pick(Math.round(event.share * this.sites.length)));
@@ -138,8 +138,8 @@ export class Backbone {
         cluster.cut(this.sites, cut);
         cluster.after(event.forMs, () => {
           for (const site of cut) this.#withoutInternet.delete(site);
-          cluster.mend(cut, this.sites);
-          cluster.mend(this.sites, cut);
+          cluster.healLink(cut, this.sites);
+          cluster.healLink(this.sites, cut);
         });
         break;
       }
@@ -165,8 +165,8 @@ export class Backbone {
 
   reconnect(sites: readonly string[]): void {
     for (const site of sites) this.#cutOff.delete(site);
-    this.#cluster.mend(sites, this.#dataCentres);
-    this.#cluster.mend(this.#dataCentres, sites);
+    this.#cluster.healLink(sites, this.#dataCentres);
+    this.#cluster.healLink(this.#dataCentres, sites);
     this.#changedAtMs = this.#cluster.nowMs;
   }
 

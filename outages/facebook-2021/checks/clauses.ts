@@ -1,7 +1,7 @@
 /** The contract, from which the handout's rules are generated. `sites.ts` checks part F. */
 import type { Clause } from 'faultlab';
 import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
-import { FEW_SHARE, PEER_REQUESTS_PER_S_MAX, WITHDRAWALS_MAX } from './sites.ts';
+import { MINORITY_SHARE, PEER_REQUESTS_PER_S_MAX, WITHDRAWALS_MAX } from './sites.ts';
 
 export const clauses: readonly Clause[] = [
   {
@@ -31,7 +31,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'withdrawal',
     when: IN_PART_F,
-    text: `A minute after at most ${100 * FEW_SHARE} % of them are cut off, these are not found, and all others are. This alone need not hold while no question between sites is answered.`,
+    text: `A minute after at most ${100 * MINORITY_SHARE} % of them are cut off, these are not found, and all others are. This alone need not hold while no question between sites is answered.`,
     rules: ['stranded', 'missing'],
   },
   {

@@ -1,4 +1,7 @@
-/** What a repair must withstand. Some site must stay reachable, so the faults are episodes. */
+/**
+ * The faults that a repair must withstand. Some site must stay reachable, so they come one at a
+ * time, as episodes.
+ */
 import type { Envelope } from 'faultlab';
 
 export const SITES = { s: 30, d: 3 };

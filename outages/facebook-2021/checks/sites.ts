@@ -1,15 +1,15 @@
-/** The checks of part F: which sites visitors find, and what it costs when nothing is broken. */
+/** The checks of part F: which sites are advertised, and the overhead when nothing is broken. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { askWhyAllWithdraw, lastCallsToPeers } from '../feedback/evidence.ts';
+import { hintForTotalWithdrawal, lastCallsToPeers } from '../feedback/evidence.ts';
 import type { Backbone } from './backbone.ts';
 import type { BackboneCluster } from './types.ts';
 
 /** This long after a change, every site must have noticed it and decided. */
 export const SETTLED_MS = 60_000;
 /** How long to run after a change, so that the sites' decisions get checked. */
-export const CHECKED_MS = SETTLED_MS + 10_000;
+export const SETTLE_AND_CHECK_MS = SETTLED_MS + 10_000;
 /** While at most this share of the sites is cut off, those sites must withdraw. */
-export const FEW_SHARE = 0.45;
+export const MINORITY_SHARE = 0.45;
 /** When all sites are cut off, at least this share of the running ones must stay advertised. */
 const ADVERTISED_SHARE_MIN = 0.75;
 const QUIET_MS = 300_000;
@@ -31,7 +31,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
         ruleId: 'nobody-found',
         rule: 'At all times a DNS server is found on the internet (handout, The contract)',
         evidence: situation,
-        lookAt: askWhyAllWithdraw(backbone),
+        lookAt: hintForTotalWithdrawal(backbone),
         picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
       });
     if (backbone.stableForMs < SETTLED_MS) continue;
@@ -48,7 +48,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
           picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
         });
     }
-    if (cutOff.length > FEW_SHARE * runningSites.length || backbone.dropsPeerRpcs) continue;
+    if (cutOff.length > MINORITY_SHARE * runningSites.length || backbone.dropsPeerRpcs) continue;
     const stranded = visibleSites.find((site) => backbone.isCutOff(site));
     if (stranded !== undefined)
       cluster.fail({

@@ -1,9 +1,9 @@
-/** Evidence and questions for the findings of part F. */
+/** Evidence and hints for the findings of part F. */
 import type { Cluster } from 'faultlab';
 import { lastCalls } from '../../../labs/kit/calls.ts';
 import type { Backbone } from '../checks/backbone.ts';
 
-export function askWhyAllWithdraw(backbone: Backbone): string {
+export function hintForTotalWithdrawal(backbone: Backbone): string {
   const { runningSites, sites } = backbone;
   if (!runningSites.some((site) => backbone.isCutOff(site)))
     return 'how many data centres does a site need to be of use?';

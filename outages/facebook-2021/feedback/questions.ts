@@ -79,8 +79,8 @@ const oneSiteSpared = question('one-stays', async (run) => {
   if (atMs === undefined || spared === undefined) return undefined;
   const before = (cluster: Cluster) =>
     cluster.after(atMs + 1, () => {
-      cluster.mend([spared], DATA_CENTRES);
-      cluster.mend(DATA_CENTRES, [spared]);
+      cluster.healLink([spared], DATA_CENTRES);
+      cluster.healLink(DATA_CENTRES, [spared]);
     });
   const rerun = await run.rerun({ before });
   const found = rerun.result.chart?.rows[0]?.values ?? [];
@@ -112,8 +112,8 @@ const oneDataCentreRestored = question('one-centre', async (run) => {
   const centre = DATA_CENTRES[0] as string;
   const before = (cluster: Cluster) =>
     cluster.after(atMs + PROBE_EVERY_MS, () => {
-      cluster.mend(sites, centre);
-      cluster.mend(centre, sites);
+      cluster.healLink(sites, centre);
+      cluster.healLink(centre, sites);
     });
   const count = withdrawals(await run.rerun({ before })).length;
   return {

@@ -5,10 +5,10 @@
  */
 import { Backbone, ON_SITE_REPAIR_MS, REMOTE_REPAIR_MS } from '../checks/backbone.ts';
 import {
-  CHECKED_MS,
   expectStableUnderLoss,
-  FEW_SHARE,
+  MINORITY_SHARE,
   runChecked,
+  SETTLE_AND_CHECK_MS,
   SETTLED_MS,
 } from '../checks/sites.ts';
 import type { BackboneCluster } from '../checks/types.ts';
@@ -53,7 +53,7 @@ export function survivesGradualCut(cluster: BackboneCluster): void {
  * The purpose of withdrawing: a few sites are cut off, and visitors are better served elsewhere.
  * Then all are cut off.
  */
-export function fewWithdraw(share: number) {
+export function minorityWithdraws(share: number) {
   return (cluster: BackboneCluster): void => {
     const backbone = new Backbone(cluster);
     runChecked(cluster, backbone, WARM_UP_MS);
@@ -115,10 +115,10 @@ export function peersChange(cluster: BackboneCluster): void {
   backbone.setDropPeerRpcs(false);
   cluster.markChart(`${most.length} sites are back on the backbone`);
   backbone.reconnect(most);
-  runChecked(cluster, backbone, CHECKED_MS);
+  runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
   cluster.markChart('all are back');
   backbone.reconnect(few);
-  runChecked(cluster, backbone, CHECKED_MS);
+  runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
   backbone.stop(most);
   runChecked(cluster, backbone, SETTLED_MS);
   cutAndCheck(cluster, backbone, few);
@@ -127,7 +127,7 @@ export function peersChange(cluster: BackboneCluster): void {
 function cutAndCheck(cluster: BackboneCluster, backbone: Backbone, cut: readonly string[]): void {
   cluster.markChart(`${cut.length} of ${backbone.runningSites.length} sites are cut off`);
   backbone.cutOff(cut);
-  runChecked(cluster, backbone, CHECKED_MS);
+  runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
 }
 
 /** Normal operation with an occasional lost probe. The scenario then cuts off all sites. */
@@ -140,28 +140,31 @@ export function normalOperation(cluster: BackboneCluster): void {
 }
 
 /**
- * Cuts off `FEW_SHARE` of the sites at a time, until each has been hit. Sites that withdrew long
+ * Cuts off `MINORITY_SHARE` of the sites at a time, until each has been hit. Sites that withdrew long
  * ago must advertise again even if no peer answers, and then all must stabilise.
  */
 export function atTheLimits(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);
   const { sites } = backbone;
-  const few = Math.floor(FEW_SHARE * sites.length);
+  const few = Math.floor(MINORITY_SHARE * sites.length);
   const cutFor = (cut: readonly string[], forMs: number) => {
     backbone.cutOffOnly(cut);
     runChecked(cluster, backbone, forMs);
   };
-  cutFor(sites.slice(0, few), CHECKED_MS);
-  cutFor(sites.slice(-few), CHECKED_MS);
+  cutFor(sites.slice(0, few), SETTLE_AND_CHECK_MS);
+  cutFor(sites.slice(-few), SETTLE_AND_CHECK_MS);
   cutFor(sites.slice(-2 * few, -few), LONG_CUT_MS);
   backbone.setDropPeerRpcs(true);
-  cutFor(sites, CHECKED_MS);
+  cutFor(sites, SETTLE_AND_CHECK_MS);
   backbone.setDropPeerRpcs(false);
   cutFor([], 2 * SETTLED_MS);
   expectStableUnderLoss(cluster, backbone);
   // What counts as few is a share of the sites that run, not a number.
   for (const running of [20, 8]) {
     backbone.stop(backbone.runningSites.slice(0, -running));
-    cutFor(backbone.runningSites.slice(0, Math.floor(FEW_SHARE * running)), CHECKED_MS);
+    cutFor(
+      backbone.runningSites.slice(0, Math.floor(MINORITY_SHARE * running)),
+      SETTLE_AND_CHECK_MS,
+    );
   }
 }

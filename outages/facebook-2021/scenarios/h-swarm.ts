@@ -3,7 +3,7 @@ import type { Hunt } from 'faultlab';
 import { episodes } from '../../../labs/kit/episodes.ts';
 import { backboneOf } from '../checks/backbone.ts';
 import { ENVELOPE, type Episode } from '../checks/envelope.ts';
-import { CHECKED_MS, runChecked } from '../checks/sites.ts';
+import { runChecked, SETTLE_AND_CHECK_MS } from '../checks/sites.ts';
 import type { BackboneCluster, BackboneContract } from '../checks/types.ts';
 
 export const anyFaults = episodes<BackboneContract, Episode>({
@@ -17,7 +17,7 @@ export const anyFaults = episodes<BackboneContract, Episode>({
   end(cluster) {
     const backbone = backboneOf(cluster);
     backbone.cutOffOnly(backbone.runningSites);
-    runChecked(cluster, backbone, CHECKED_MS);
+    runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
   },
 });
 
@@ -63,7 +63,7 @@ function stopOrStart(cluster: BackboneCluster, episode: Episode): void {
     cluster.markChart(`${stopped.length} sites start again`);
     backbone.start(stopped);
   } else if (episode.sitesDown > 0) {
-    runChecked(cluster, backbone, CHECKED_MS - backbone.stableForMs);
+    runChecked(cluster, backbone, SETTLE_AND_CHECK_MS - backbone.stableForMs);
     const found = cluster.draw.shuffle(backbone.visibleSites);
     const spared = found.find((site) => !backbone.isCutOff(site)) ?? found[0];
     const others = backbone.sites.filter((site) => site !== spared);

@@ -67,7 +67,7 @@ export function allWithdraw(cluster: BackboneCluster): void {
   );
 }
 
-export function toolsAreGone(cluster: BackboneCluster): void {
+export function needsOnSiteRepair(cluster: BackboneCluster): void {
   const backbone = runTrigger(cluster);
   cluster.runUntil(() => backbone.repairedAfterMs !== undefined, ON_SITE_REPAIR_MS);
   const { repairedAfterMs = Number.POSITIVE_INFINITY } = backbone;

@@ -1,5 +1,5 @@
 /**
- * Whether a site tells the internet that it is there: as it was on 4 October 2021. You repair it in
+ * Whether a site advertises or withdraws its routes: as it was on 4 October 2021. You repair it in
  * part F. Part R always runs on this version.
  */
 import type { Site } from './contract.ts';

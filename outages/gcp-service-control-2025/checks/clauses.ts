@@ -1,4 +1,4 @@
-/** The contract: what a trigger must show, and what a repair must keep. */
+/** The contract: what a trigger must reproduce, and what a repair must guarantee. */
 import type { Clause } from 'faultlab';
 import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
 

@@ -6,18 +6,28 @@ import { RECOVERY_MS } from './recovery.ts';
 import { DEFAULT_SETTINGS } from './region.ts';
 
 /** Each region has its own limit for a crash of all tasks. */
-export const USUAL = {
+export const DEFAULT_REGION = {
   nodes: { t: 100, d: 1 },
   settings: DEFAULT_SETTINGS,
   withinMs: RECOVERY_MS.ofAll,
 };
-export const LARGE = { ...USUAL, nodes: { t: 250, d: 1 }, withinMs: 320_000 };
-export const SLOW = { ...USUAL, settings: { ...DEFAULT_SETTINGS, readMs: 400 }, withinMs: 300_000 };
+export const LARGE_REGION = { ...DEFAULT_REGION, nodes: { t: 250, d: 1 }, withinMs: 320_000 };
+export const SLOW_REGION = {
+  ...DEFAULT_REGION,
+  settings: { ...DEFAULT_SETTINGS, readMs: 400 },
+  withinMs: 300_000,
+};
 
 /** The regions of the envelope, in the order of its sizes. */
-export const REGIONS = [USUAL, SLOW, USUAL, LARGE, USUAL] as const;
+export const REGIONS = [
+  DEFAULT_REGION,
+  SLOW_REGION,
+  DEFAULT_REGION,
+  LARGE_REGION,
+  DEFAULT_REGION,
+] as const;
 
-export const ALL_TASKS = LARGE.nodes.t;
+export const ALL_TASKS = LARGE_REGION.nodes.t;
 
 type Inputs = Write & {
   readonly tasks: number;
@@ -26,7 +36,7 @@ type Inputs = Write & {
 };
 
 export const ENVELOPE: Envelope<Inputs> = {
-  sizes: [USUAL.nodes, ...REGIONS.slice(1).map(({ nodes }) => nodes)],
+  sizes: [DEFAULT_REGION.nodes, ...REGIONS.slice(1).map(({ nodes }) => nodes)],
   roles: { t: 'task', d: 'datastore' },
   // A task crashes inside its node, and the limits count from each event. So events are inputs.
   faults: {},

@@ -4,14 +4,14 @@
  * stays blank until a later episode gives it a quota.
  */
 import type { Cluster } from 'faultlab';
-import { watchedRegion } from './judgements.ts';
-import { FOLLOWED_WITHIN_MS } from './policies.ts';
-import { crashAlone, expectRecovery, RECOVERY_MS } from './recovery.ts';
+import { APPLIED_WITHIN_MS } from './policies.ts';
+import { monitoredRegion } from './quota-decisions.ts';
+import { crashOneTask, expectRecovery, RECOVERY_MS } from './recovery.ts';
 import type { Region } from './region.ts';
 import type { ServiceControlContract } from './types.ts';
 
-/** Every task that serves has judged its requests by then. */
-export const JUDGED_WITHIN_MS = 6000;
+/** Every serving task has evaluated its probe requests by then. */
+export const PROBED_WITHIN_MS = 6000;
 /** A task that has served for this long has forgotten its failures. */
 const COOLDOWN_MS = 70_000;
 const LONGEST_PAUSE_MS = 300_000;
@@ -22,14 +22,14 @@ type RegionCluster = Cluster<ServiceControlContract>;
 export type Write = { readonly row: number; readonly quota: number | 'blank' };
 
 function beginWrite(cluster: RegionCluster, { row, quota }: Write): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   if (quota === 'blank') region.setBlank(row);
   else region.setQuota(row, quota);
 }
 
 export function write(cluster: RegionCluster, policy: Write): void {
   beginWrite(cluster, policy);
-  cluster.run(FOLLOWED_WITHIN_MS + JUDGED_WITHIN_MS);
+  cluster.run(APPLIED_WITHIN_MS + PROBED_WITHIN_MS);
 }
 
 export type Correction = Write & { readonly to: number; readonly afterMs: number };
@@ -68,7 +68,7 @@ export type Crash = {
 };
 
 export function crash(cluster: RegionCluster, { tasks, withinMs, disturbance }: Crash): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   cluster.run(COOLDOWN_MS);
   const victims = cluster.draw.shuffle(region.activeTasks).slice(0, tasks);
   const [first, second] = victims;
@@ -80,12 +80,12 @@ export function crash(cluster: RegionCluster, { tasks, withinMs, disturbance }: 
     expectRecovery(cluster, RECOVERY_MS.disturbed);
     // A repair may take all of this time to notice that a task is lost.
     cluster.run(Math.max(0, untilMs - COOLDOWN_MS - cluster.nowMs));
-  } else if (first !== undefined && second === undefined) crashAlone(cluster, first);
+  } else if (first !== undefined && second === undefined) crashOneTask(cluster, first);
   else {
     region.restart(victims);
     expectRecovery(cluster, tasks <= FEW_TASKS ? RECOVERY_MS.ofTen : withinMs);
   }
   // The limits leave out the last few tasks, whose starts would disturb the next episode.
   cluster.runUntil(() => region.servingShare === 1, COOLDOWN_MS);
-  cluster.run(JUDGED_WITHIN_MS);
+  cluster.run(PROBED_WITHIN_MS);
 }

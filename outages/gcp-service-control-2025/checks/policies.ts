@@ -1,9 +1,9 @@
-/** What each policy is meant to be, and so how a task must judge requests under it. */
+/** The intended quota of each policy, against which the decisions of tasks are checked. */
 import type { TaskOutputs } from '../contract.ts';
 
 export const QUOTA = 100;
-/** A task must follow a policy this long after it was written. */
-export const FOLLOWED_WITHIN_MS = 30_000;
+/** A task must apply a policy within this time of its write. */
+export const APPLIED_WITHIN_MS = 30_000;
 
 /** The usage of the two probe requests under each policy, as `system/task.ts` sends them. */
 export const PROBES = { within: 10, beyond: 1000 } as const;
@@ -18,8 +18,8 @@ export interface IntendedPolicy {
   readonly missedBy: Set<string>;
 }
 
-/** A probe request that was judged otherwise than its policy intends. */
-export interface Misjudgement {
+/** A probe request that was allowed or denied contrary to the intended policy. */
+export interface WrongDecision {
   readonly task: string;
   readonly row: number;
   readonly policy: IntendedPolicy;
@@ -28,19 +28,19 @@ export interface Misjudgement {
 }
 
 /** At most one for each row. A policy that the task cannot know yet is left out. */
-export function misjudgementsOf(
+export function wrongDecisionsOf(
   task: string,
   judged: TaskOutputs['judged'],
   policies: readonly IntendedPolicy[],
   nowMs: number,
-): Misjudgement[] {
-  const found: Misjudgement[] = [];
+): WrongDecision[] {
+  const found: WrongDecision[] = [];
   for (const [row, policy] of policies.entries()) {
     const isRight = (probe: keyof typeof PROBES) =>
       judged[probe][row] === PROBES[probe] < policy.quota;
     const probe = !isRight('within') ? 'within' : !isRight('beyond') ? 'beyond' : undefined;
     if (probe === undefined || policy.missedBy.has(task)) continue;
-    if (policy.changedAtMs !== undefined && nowMs < policy.changedAtMs + FOLLOWED_WITHIN_MS)
+    if (policy.changedAtMs !== undefined && nowMs < policy.changedAtMs + APPLIED_WITHIN_MS)
       continue;
     const hasPassed = Boolean(judged[probe][row]);
     found.push({ task, row, policy, usedThisMinute: PROBES[probe], hasPassed });

@@ -1,8 +1,8 @@
-/** The rules of part F about how soon tasks come back. */
+/** Part F's checks on the recovery time of crashed tasks. */
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { lastAdmissions, lastCallsOfTask } from '../feedback/evidence.ts';
-import { watchedRegion } from './judgements.ts';
+import { monitoredRegion } from './quota-decisions.ts';
 import type { ServiceControlContract } from './types.ts';
 
 const RECOVERED_SHARE = 0.95;
@@ -11,7 +11,7 @@ const RECOVERED_SHARE = 0.95;
 export const RECOVERY_MS = { alone: 30_000, ofTen: 140_000, ofAll: 180_000, disturbed: 220_000 };
 
 export function expectRecovery(cluster: Cluster<ServiceControlContract>, withinMs: number): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   const beganAtMs = cluster.nowMs;
   const { successfulStarts, timedOutStarts, workedMs } = region;
   const hasRecovered = cluster.runUntil(() => region.servingShare >= RECOVERED_SHARE, withinMs);
@@ -34,8 +34,8 @@ export function expectRecovery(cluster: Cluster<ServiceControlContract>, withinM
 }
 
 /** Kills one task of a healthy region, and checks that it is back soon. */
-export function crashAlone(cluster: Cluster<ServiceControlContract>, task: string): void {
-  const region = watchedRegion(cluster);
+export function crashOneTask(cluster: Cluster<ServiceControlContract>, task: string): void {
+  const region = monitoredRegion(cluster);
   const killedAtMs = cluster.nowMs;
   region.restart([task]);
   if (cluster.runUntil(() => region.isServing(task), RECOVERY_MS.alone)) return;

@@ -3,8 +3,8 @@
  * rests on the outputs of the tasks and the CPU time of the datastore.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
-import type { Disturbance, Policy, Settings } from '../contract.ts';
-import { type IntendedPolicy, type Misjudgement, misjudgementsOf, QUOTA } from './policies.ts';
+import type { FaultEvent, Policy, Settings } from '../contract.ts';
+import { type IntendedPolicy, QUOTA, type WrongDecision, wrongDecisionsOf } from './policies.ts';
 import type { ServiceControlContract } from './types.ts';
 
 const STORE = 'd1';
@@ -40,7 +40,7 @@ export class Region {
   readonly #down = new Set<string>();
   readonly #starting = new Set<string>();
   readonly #lost = new Set<string>();
-  readonly #misjudgements = new Map<string, readonly Misjudgement[]>();
+  readonly #wrongDecisions = new Map<string, readonly WrongDecision[]>();
   readonly #policies: IntendedPolicy[];
   #firstUnexpectedCrash: UnexpectedCrash | undefined;
   #isKilling = false;
@@ -123,19 +123,19 @@ export class Region {
     return this.#policies.flatMap(({ isBlank }, row) => (isBlank ? row : []));
   }
 
-  /** What is wrong in the latest judgements of the tasks that serve. */
-  get misjudgements(): readonly Misjudgement[] {
-    const all: Misjudgement[] = [];
-    for (const ofTask of this.#misjudgements.values()) if (ofTask.length > 0) all.push(...ofTask);
+  /** The wrong ones among the latest decisions of the serving tasks. */
+  get wrongDecisions(): readonly WrongDecision[] {
+    const all: WrongDecision[] = [];
+    for (const ofTask of this.#wrongDecisions.values()) if (ofTask.length > 0) all.push(...ofTask);
     return all;
   }
 
-  /** How many such latest judgements there are: one for each task and policy. */
-  get judgementCount(): number {
-    return this.#misjudgements.size * this.#policies.length;
+  /** The number of latest decisions: one for each task and policy. */
+  get decisionCount(): number {
+    return this.#wrongDecisions.size * this.#policies.length;
   }
 
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'blank-policy':
@@ -225,7 +225,7 @@ export class Region {
   #onEmit(...[node, name, value]: Emitted<ServiceControlContract>): void {
     const atMs = this.#cluster.nowMs;
     if (name === 'judged')
-      this.#misjudgements.set(node, misjudgementsOf(node, value, this.#policies, atMs));
+      this.#wrongDecisions.set(node, wrongDecisionsOf(node, value, this.#policies, atMs));
     else if (name === 'starting') this.#starting.add(node);
     else if (name === 'up') {
       this.#down.delete(node);
@@ -234,7 +234,7 @@ export class Region {
     } else if (name === 'down') {
       this.#down.add(node);
       this.#starting.delete(node);
-      const hasJudged = this.#misjudgements.delete(node);
+      const hasJudged = this.#wrongDecisions.delete(node);
       for (const { missedBy } of this.#policies) missedBy.delete(node);
       if (value.reason === 'crashed' && !this.#isKilling)
         this.#firstUnexpectedCrash ??= {

@@ -38,7 +38,7 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
   return {
     title: `In the last ${WINDOW_MS / 1000} s`,
     moments: lines.map((text) => ({ atMs, text })),
-    lookAt: chooseQuestion(starts, answers.length, granted),
+    lookAt: chooseHint(starts, answers.length, granted),
   };
 }
 
@@ -71,7 +71,7 @@ function startStatsOf(trace: Trace, isRecent: ReturnType<typeof between>): Start
   return starts;
 }
 
-function chooseQuestion(starts: StartStats, answers: number, granted: number): string {
+function chooseHint(starts: StartStats, answers: number, granted: number): string {
   const { concurrentMax, killed, unadmitted, idleMs } = starts;
   if (unadmitted > 0 && answers === 0)
     return 'tasks start without asking: how far do their pauses spread them, and who else could say when it is their turn?';

@@ -1,4 +1,4 @@
-/** Evidence and questions for the findings of part F. */
+/** Evidence for the findings of part F. */
 import type { Cluster } from 'faultlab';
 import { lastCalls } from '../../../labs/kit/calls.ts';
 import type { Region } from '../checks/region.ts';

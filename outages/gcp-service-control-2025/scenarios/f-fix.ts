@@ -4,10 +4,10 @@
  */
 import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
-import { USUAL } from '../checks/envelope.ts';
+import { DEFAULT_REGION } from '../checks/envelope.ts';
 import { write } from '../checks/episodes.ts';
-import { watchedRegion } from '../checks/judgements.ts';
-import { crashAlone, expectRecovery, RECOVERY_MS } from '../checks/recovery.ts';
+import { monitoredRegion } from '../checks/quota-decisions.ts';
+import { crashOneTask, expectRecovery, RECOVERY_MS } from '../checks/recovery.ts';
 import { BLANK_ROW } from '../checks/region.ts';
 import type { ServiceControlContract } from '../checks/types.ts';
 
@@ -16,9 +16,9 @@ const WARM_UP_MS = 60_000;
 type RegionCluster = Cluster<ServiceControlContract>;
 
 /** All tasks crash at once, and most are back in time. */
-export function recoversFromCrash({ settings, withinMs } = USUAL) {
+export function recoversFromCrash({ settings, withinMs } = DEFAULT_REGION) {
   return (cluster: RegionCluster): void => {
-    const region = watchedRegion(cluster, settings);
+    const region = monitoredRegion(cluster, settings);
     cluster.run(WARM_UP_MS);
     region.restart(region.tasks);
     expectRecovery(cluster, withinMs);
@@ -27,7 +27,7 @@ export function recoversFromCrash({ settings, withinMs } = USUAL) {
 
 /** The tasks that are the first to start are lost for good. */
 export function losesStartingTasks(cluster: RegionCluster): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   cluster.run(WARM_UP_MS);
   region.restart(region.tasks);
   cluster.run(20_000);
@@ -37,7 +37,7 @@ export function losesStartingTasks(cluster: RegionCluster): void {
 
 /** A policy is blank for a while; then another is changed correctly. */
 export function blankPolicy(cluster: RegionCluster): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   cluster.run(WARM_UP_MS);
   region.injectFault({ do: 'blank-policy', atMs: cluster.nowMs, forMs: 120_000 });
   cluster.run(60_000);
@@ -56,7 +56,7 @@ export function blankPolicy(cluster: RegionCluster): void {
  * range.
  */
 export function blankIsCorrected(cluster: RegionCluster): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   region.injectFault({ do: 'blank-policy', atMs: 0, forMs: 80_000 });
   cluster.run(15_000);
   region.restart(region.tasks.slice(0, 20));
@@ -70,7 +70,7 @@ export function blankIsCorrected(cluster: RegionCluster): void {
  * their turn.
  */
 export function recoversTwice(cluster: RegionCluster): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   region.injectFault({ do: 'stop-datastore', atMs: 0, forMs: 20_000 });
   region.restart(region.tasks);
   cluster.run(20_000);
@@ -90,12 +90,12 @@ const LONE_CRASHES = [
 
 /** A task that crashes alone is back soon. Then all tasks crash. */
 export function singleCrash(cluster: RegionCluster): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   const [task = ''] = region.tasks;
   const { times, afterMs } = caseOf(cluster, LONE_CRASHES);
   for (let i = 0; i < times; i++) {
     cluster.run(afterMs);
-    crashAlone(cluster, task);
+    crashOneTask(cluster, task);
   }
   region.restart(region.tasks);
   expectRecovery(cluster, RECOVERY_MS.ofAll);

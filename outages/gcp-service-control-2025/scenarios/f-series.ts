@@ -1,17 +1,17 @@
 /** Part F: policies and crashes in series, which find what a repair handles only once. */
 import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
-import { ALL_TASKS, SLOW, USUAL } from '../checks/envelope.ts';
+import { ALL_TASKS, DEFAULT_REGION, SLOW_REGION } from '../checks/envelope.ts';
 import {
   type Crash,
   correct,
   crash,
-  JUDGED_WITHIN_MS,
+  PROBED_WITHIN_MS,
   type RecoveryFault,
   write,
 } from '../checks/episodes.ts';
-import { watchedRegion } from '../checks/judgements.ts';
 import { PROBES, QUOTA } from '../checks/policies.ts';
+import { monitoredRegion } from '../checks/quota-decisions.ts';
 import type { ServiceControlContract } from '../checks/types.ts';
 
 /**
@@ -25,7 +25,7 @@ function blanksAndLimits(cluster: Cluster<ServiceControlContract>): void {
   write(cluster, { row: 3, quota: PROBES.within + 1 });
   write(cluster, { row: 0, quota: 'blank' });
   write(cluster, { row: 19, quota: 'blank' });
-  crash(cluster, { tasks: ALL_TASKS, withinMs: USUAL.withinMs });
+  crash(cluster, { tasks: ALL_TASKS, withinMs: DEFAULT_REGION.withinMs });
   write(cluster, { row: 0, quota: PROBES.beyond });
   write(cluster, { row: 6, quota: 1_000_000 });
   write(cluster, { row: 6, quota: 'blank' });
@@ -39,23 +39,23 @@ function quickCorrections(cluster: Cluster<ServiceControlContract>): void {
   correct(cluster, { row: 19, quota: 0, to: QUOTA, afterMs: 3000 });
   correct(cluster, { row: 19, quota: 5000, to: 0, afterMs: 3000 });
   for (const to of [0, 5000, 5000, PROBES.within, QUOTA, 0])
-    correct(cluster, { row: 19, quota: 'blank', to, afterMs: JUDGED_WITHIN_MS });
+    correct(cluster, { row: 19, quota: 'blank', to, afterMs: PROBED_WITHIN_MS });
 }
 
 /** Most policies are blank at once, in the end all of them, and tasks start meanwhile. */
 function mostlyBlank(cluster: Cluster<ServiceControlContract>): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   const setBlank = (row: number) => {
     region.setBlank(row);
-    cluster.run(JUDGED_WITHIN_MS);
+    cluster.run(PROBED_WITHIN_MS);
   };
   for (let row = 0; row < 15; row++) setBlank(row);
-  crash(cluster, { tasks: 10, withinMs: USUAL.withinMs });
+  crash(cluster, { tasks: 10, withinMs: DEFAULT_REGION.withinMs });
   write(cluster, { row: 14, quota: 0 });
   write(cluster, { row: 19, quota: 5000 });
   write(cluster, { row: 17, quota: 0 });
   for (const row of [14, 17, 15, 16, 18, 19]) setBlank(row);
-  crash(cluster, { tasks: 1, withinMs: USUAL.withinMs });
+  crash(cluster, { tasks: 1, withinMs: DEFAULT_REGION.withinMs });
 }
 
 export const POLICY_SERIES = [blanksAndLimits, quickCorrections, mostlyBlank];
@@ -64,41 +64,48 @@ export function manyPolicies(cluster: Cluster<ServiceControlContract>): void {
   caseOf(cluster, POLICY_SERIES)(cluster);
 }
 
-const ofAll = (what: RecoveryFault, afterMs: number) => ({
+const crashAllThen = (what: RecoveryFault, afterMs: number) => ({
   tasks: ALL_TASKS,
   disturbance: { what, afterMs },
 });
 const ALL = { tasks: ALL_TASKS };
-const ALONE = { tasks: 1 };
+const ONE_TASK = { tasks: 1 };
 
-export const CRASH_SERIES: readonly (typeof USUAL & {
+export const CRASH_SERIES: readonly (typeof DEFAULT_REGION & {
   readonly crashes: readonly Omit<Crash, 'withinMs'>[];
 })[] = [
   {
-    ...USUAL,
+    ...DEFAULT_REGION,
     crashes: [
-      ofAll('tasks are lost while they start', 3000),
-      ofAll('tasks are lost while they start', 20_000),
-      ALONE,
+      crashAllThen('tasks are lost while they start', 3000),
+      crashAllThen('tasks are lost while they start', 20_000),
+      ONE_TASK,
       ALL,
     ],
   },
-  { ...USUAL, crashes: [ofAll('or for 300 s', 20_000), ALONE, { tasks: 10 }] },
+  { ...DEFAULT_REGION, crashes: [crashAllThen('or for 300 s', 20_000), ONE_TASK, { tasks: 10 }] },
   {
-    ...USUAL,
+    ...DEFAULT_REGION,
     crashes: [
-      ofAll('those that are back or starting crash again', 60_000),
-      ofAll('the datastore is silent for 20 s', 3000),
+      crashAllThen('those that are back or starting crash again', 60_000),
+      crashAllThen('the datastore is silent for 20 s', 3000),
       ALL,
     ],
   },
-  { ...SLOW, crashes: [ALL, ALONE, ALL] },
-  { ...USUAL, crashes: [ofAll('or for 300 s', 0), ofAll('or while they wait', 60_000), ALONE] },
+  { ...SLOW_REGION, crashes: [ALL, ONE_TASK, ALL] },
   {
-    ...USUAL,
+    ...DEFAULT_REGION,
     crashes: [
-      ofAll('those that are back or starting crash again', 3000),
-      ofAll('or for 300 s', 60_000),
+      crashAllThen('or for 300 s', 0),
+      crashAllThen('or while they wait', 60_000),
+      ONE_TASK,
+    ],
+  },
+  {
+    ...DEFAULT_REGION,
+    crashes: [
+      crashAllThen('those that are back or starting crash again', 3000),
+      crashAllThen('or for 300 s', 60_000),
       { tasks: 40 },
     ],
   },
@@ -107,6 +114,6 @@ export const CRASH_SERIES: readonly (typeof USUAL & {
 /** Seeds cycle through the series. */
 export function manyCrashes(cluster: Cluster<ServiceControlContract>): void {
   const { settings, withinMs, crashes } = caseOf(cluster, CRASH_SERIES);
-  watchedRegion(cluster, settings);
+  monitoredRegion(cluster, settings);
   for (const each of crashes) crash(cluster, { ...each, withinMs });
 }

@@ -4,17 +4,17 @@
  */
 import { type Draw, type Hunt, planned } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
-import { ENVELOPE, REGIONS, USUAL } from '../checks/envelope.ts';
+import { DEFAULT_REGION, ENVELOPE, REGIONS } from '../checks/envelope.ts';
 import {
   type Correction,
   type Crash,
   correct,
   crash,
-  JUDGED_WITHIN_MS,
+  PROBED_WITHIN_MS,
   type Write,
   write,
 } from '../checks/episodes.ts';
-import { watchedRegion } from '../checks/judgements.ts';
+import { monitoredRegion } from '../checks/quota-decisions.ts';
 import type { ServiceControlContract } from '../checks/types.ts';
 
 const EPISODES_MAX = 6;
@@ -31,9 +31,9 @@ const drawCorrection = (draw: Draw): Correction => ({
   afterMs: draw.pick(inputs.afterMs),
 });
 
-function drawCrash(draw: Draw, region: typeof USUAL): Crash {
+function drawCrash(draw: Draw, region: typeof DEFAULT_REGION): Crash {
   const undisturbed = { tasks: draw.pick(inputs.tasks), withinMs: region.withinMs };
-  if (region !== USUAL || draw.chance(0.4)) return undisturbed;
+  if (region !== DEFAULT_REGION || draw.chance(0.4)) return undisturbed;
   const disturbance = { what: draw.pick(inputs.disturbance), afterMs: draw.pick(inputs.afterMs) };
   return { ...undisturbed, disturbance };
 }
@@ -44,10 +44,10 @@ export const hunts: readonly Hunt<ServiceControlContract>[] = [
     title: 'the contract holds in any series of writes and crashes',
     needs: ['F'],
     lookAt: 'what is left over from one write or crash when the next one comes?',
-    nodes: USUAL.nodes,
+    nodes: DEFAULT_REGION.nodes,
     sizes: ENVELOPE.sizes,
     envelope: ENVELOPE,
-    prepare: (cluster) => void watchedRegion(cluster, caseOf(cluster, REGIONS).settings),
+    prepare: (cluster) => void monitoredRegion(cluster, caseOf(cluster, REGIONS).settings),
     // An episode lets time pass, and the next step begins when it is over.
     ...planned({ write, correct, crash }, (draw, _ids, seed) =>
       Array.from({ length: draw.int(2, EPISODES_MAX) }, () => {
@@ -56,6 +56,6 @@ export const hunts: readonly Hunt<ServiceControlContract>[] = [
         return { atMs: 0, do: 'crash', ...drawCrash(draw, caseOf({ seed }, REGIONS)) };
       }),
     ),
-    run: (cluster) => cluster.run(JUDGED_WITHIN_MS),
+    run: (cluster) => cluster.run(PROBED_WITHIN_MS),
   },
 ];

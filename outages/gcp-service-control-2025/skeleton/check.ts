@@ -1,5 +1,5 @@
 /**
- * Judges requests by their policies: as it was on 12 June 2025. You repair it in part F. Part R always
+ * Checks requests against quotas: as it was on 12 June 2025. You repair it in part F. Part R always
  * runs on this version. What it throws crashes the task.
  */
 import type { Policy, Request } from './contract.ts';

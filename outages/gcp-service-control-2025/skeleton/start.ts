@@ -1,6 +1,6 @@
 /**
- * When a task begins to start: as it was on 12 June 2025. You repair it in part F. Part R always runs
- * on this version.
+ * The delay before a task restarts: as it was on 12 June 2025. You repair it in part F. Part R
+ * always runs on this version.
  */
 import { sleep } from 'faultlab/node';
 import type { Attempt, Region } from './contract.ts';

@@ -4,7 +4,7 @@ import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
 import {
   CUT_MS,
   LONG_CUT_GAP_MS,
-  PROMOTE_AGAIN_MS,
+  PROMOTE_RETRY_MS,
   REJOINED_MS,
   SET_ASIDE_MAX,
 } from './failovers.ts';
@@ -53,7 +53,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'replacement',
     when: IN_PART_F,
-    text: `A primary that dies is replaced within ${seconds(IN_REGION_FAILOVER_MS)} if others in its region run, and else within ${seconds(CROSS_REGION_FAILOVER_MS)}. A lost \`promote\` adds ${seconds(PROMOTE_AGAIN_MS)}, and a cut the time that it lasts. In a cut of five minutes the West takes over, and no ${seconds(LONG_CUT_GAP_MS)} pass without a write.`,
+    text: `A primary that dies is replaced within ${seconds(IN_REGION_FAILOVER_MS)} if others in its region run, and else within ${seconds(CROSS_REGION_FAILOVER_MS)}. A lost \`promote\` adds ${seconds(PROMOTE_RETRY_MS)}, and a cut the time that it lasts. In a cut of five minutes the West takes over, and no ${seconds(LONG_CUT_GAP_MS)} pass without a write.`,
     rules: ['no-primary', 'west-waits'],
   },
   {

@@ -21,7 +21,7 @@ export const REJOINED_MS = 60_000;
 /** A second's worth of writes. */
 export const SET_ASIDE_MAX = 20;
 /** The time that a failover gets to repeat a `promote` that was lost. */
-export const PROMOTE_AGAIN_MS = 10_000;
+export const PROMOTE_RETRY_MS = 10_000;
 const EAST_WRITES_PER_S = 18;
 
 /** Cuts the East off for up to 100 s, which must have no consequences. */
@@ -93,7 +93,7 @@ export function crashAndExpectFailover(
   const fromMs = cluster.nowMs;
   const withinMs =
     (hasNeighbour ? IN_REGION_FAILOVER_MS : CROSS_REGION_FAILOVER_MS) +
-    (losesPromote ? PROMOTE_AGAIN_MS : 0);
+    (losesPromote ? PROMOTE_RETRY_MS : 0);
   runChecked(cluster, regions, withinMs + SETTLED_MS);
   regions.stopDroppingCommands();
   const situation = `Soon after ${hasNeighbour ? 'the primary' : 'a whole region'} has died`;

@@ -3,7 +3,7 @@
  * the faults of the network. No measurement relies on what the student's code reports.
  */
 import { type Emitted, nodesOfKind } from 'faultlab';
-import type { Disturbance } from '../contract.ts';
+import type { FaultEvent } from '../contract.ts';
 import type { RegionCluster, RegionFailoverContract } from './types.ts';
 
 const CONTROLLER = 'k1';
@@ -192,7 +192,7 @@ export class Regions {
     );
   }
 
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {

@@ -1,4 +1,7 @@
-/** The checks of part F on writes and databases. `failovers.ts` combines them for each fault. */
+/**
+ * Part F's checks for split brain, lost writes, latency and replication lag. `failovers.ts`
+ * combines them for each fault.
+ */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import type { Regions } from './regions.ts';
 import type { RegionCluster } from './types.ts';

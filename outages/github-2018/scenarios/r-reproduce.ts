@@ -57,7 +57,7 @@ const describePromotions = ({ promotions }: Regions) =>
         .map(({ name, atMs }) => `${name} was promoted at ${formatRoundedSeconds(atMs)}`)
         .join(', ');
 
-export function noWayBack(cluster: RegionCluster): void {
+export function regionsDiverge(cluster: RegionCluster): void {
   const { regions, latencyBeforeMs } = runTrigger(cluster);
   const [onlyEast, onlyWest] = countDivergedWrites(regions);
   const { splitBrainWrites } = regions;

@@ -1,6 +1,6 @@
 /**
- * Which database is the primary: as it was on 21 October 2018. You repair it in part F. Part R always
- * runs on this version.
+ * The failover policy: as it was on 21 October 2018. You repair it in part F. Part R always runs on
+ * this version.
  */
 import type { DatabaseView, Fleet, View } from './contract.ts';
 

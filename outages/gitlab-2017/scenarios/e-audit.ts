@@ -1,4 +1,4 @@
-/** Part E: what would each copy have been worth? */
+/** Part E: an audit of which backups can be restored, and how many writes each would lose. */
 import type { ServerScenario } from 'faultlab';
 import { readWrites, setUp, takeDump, takeSnapshot, waitForWrites } from '../checks/site.ts';
 import type { Copy } from '../contract.ts';

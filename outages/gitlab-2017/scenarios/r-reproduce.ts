@@ -1,4 +1,6 @@
-/** Part R: a standby that is lost to load alone, a backup that nobody made, and the wrong host. */
+/**
+ * Part R: load breaks replication, the nightly backup fails silently, and the wrong host is wiped.
+ */
 import {
   callTrigger,
   type Drill,

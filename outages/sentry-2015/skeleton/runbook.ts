@@ -1,5 +1,5 @@
 /**
- * A database that takes no writes any more, and how to predict it. You write this.
+ * A runbook that repairs and predicts transaction id exhaustion. You write this.
  *
  * Everything you can do is in `faultlab/postgres`. The contract is in the handout.
  */

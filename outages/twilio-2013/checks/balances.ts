@@ -1,6 +1,11 @@
 /** The checks of part F, which compare the store and the cards with the grader's own ledger. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { askAboutSums, callsAbout, callsAtDivergence, describeSums } from '../feedback/evidence.ts';
+import {
+  callsAbout,
+  callsAtDivergence,
+  describeSums,
+  hintForWrongTotal,
+} from '../feedback/evidence.ts';
 import { CHARGEABLE_BALANCE_MAX, ledgerOf } from './ledger.ts';
 import type { BillingCluster } from './types.ts';
 
@@ -20,7 +25,7 @@ export function watchCharges(cluster: BillingCluster): void {
 }
 
 /** Cancels any pending misconfiguration of the store, and waits for the current one to end. */
-export function awaitRightConfiguration(cluster: BillingCluster): void {
+export function waitForStoreRepair(cluster: BillingCluster): void {
   const ledger = ledgerOf(cluster);
   ledger.atNextCharge = undefined;
   cluster.run(Math.max(0, ledger.misconfiguredUntilMs - cluster.nowMs));
@@ -28,7 +33,7 @@ export function awaitRightConfiguration(cluster: BillingCluster): void {
 
 /** Checks that everybody is recharged in time after the faults. */
 export function expectRecovery(cluster: BillingCluster): void {
-  awaitRightConfiguration(cluster);
+  waitForStoreRepair(cluster);
   cluster.run(RECOVERY_DEADLINE_MS);
   runNormally(cluster, OBSERVE_AFTER_MS);
 }
@@ -46,7 +51,7 @@ export function runNormally(cluster: BillingCluster, forMs: number): void {
       ruleId: 'not-recharged',
       rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after a fault onwards (handout, The contract)`,
       evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.trueBalance} left: ${describeSums(first)}; ${more.length} others are below 0, ${ledger.pendingUsages} usages wait`,
-      lookAt: askAboutSums(cluster, first),
+      lookAt: hintForWrongTotal(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
   }
@@ -96,7 +101,7 @@ export function expectFinalBalances(cluster: BillingCluster): void {
       ruleId: 'wrong-balance',
       rule: 'In the end the store says what each account has paid and not used (handout, The contract)',
       evidence: `${first.name} has ${first.trueBalance} left, and the store says ${first.storedBalance}: ${describeSums(first)}; ${more.length} other balances are wrong`,
-      lookAt: askAboutSums(cluster, first),
+      lookAt: hintForWrongTotal(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
   cluster.sometimes('cards were charged', ledger.charges >= ledger.accounts.length / 2);

@@ -3,7 +3,7 @@
  * balances, whatever the store says. No measurement relies on what the student's code reports.
  */
 import { type Emitted, nodesOfKind } from 'faultlab';
-import { type Disturbance, RECHARGE, THRESHOLD } from '../contract.ts';
+import { type FaultEvent, RECHARGE, THRESHOLD } from '../contract.ts';
 import type { BillingCluster, BillingContract } from './types.ts';
 
 const JOURNAL = 'j1';
@@ -40,7 +40,7 @@ export interface LedgerOptions {
 
 /** The ledger of this run. The first call starts the workload, and only its options count. */
 export const ledgerOf = (cluster: BillingCluster, options: LedgerOptions = {}) =>
-  cluster.state('ledger', () => new TrueLedger(cluster, options));
+  cluster.state('ledger', () => new GroundTruthLedger(cluster, options));
 
 /** A charge to an account whose balance was high enough. */
 interface Overcharge {
@@ -56,7 +56,7 @@ interface Overcharge {
   readonly isStoreWrong: boolean;
 }
 
-export class TrueLedger {
+export class GroundTruthLedger {
   readonly workers: readonly string[];
   /** When the store's last wrong configuration is corrected. */
   misconfiguredUntilMs = 0;
@@ -174,7 +174,7 @@ export class TrueLedger {
     this.#isWorkloadRunning = false;
   }
 
-  injectFault(event: Disturbance): void {
+  injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
@@ -232,7 +232,7 @@ export class TrueLedger {
     cluster.markChart(`no worker reaches ${STORE}`);
     cluster.cut(this.workers, STORE);
     cluster.after(forMs, () => {
-      cluster.mend(this.workers, STORE);
+      cluster.healLink(this.workers, STORE);
       cluster.markChart(`the workers reach ${STORE} again`);
     });
   }

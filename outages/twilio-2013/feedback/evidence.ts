@@ -1,4 +1,4 @@
-/** Evidence and questions for the findings of part F. */
+/** Evidence and hints for the findings of part F. */
 import type { Cluster } from 'faultlab';
 import { callsOf, lastCalls } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
@@ -12,14 +12,14 @@ const accountIn = (args: unknown) => (args as { account: unknown }).account;
 export const describeSums = ({ used, deducted, charges, added }: Account) =>
   `it has used ${used}, and the store has deducted ${deducted}; its card has paid ${charges * RECHARGE}, and the store has added ${added}`;
 
-/** Chooses the question that points at the billing step whose total is wrong. */
-export function askAboutSums(
+/** Chooses the hint that points at the billing step whose total is wrong. */
+export function hintForWrongTotal(
   cluster: Cluster,
   { name, used, priced, deducted, charges, added }: Account,
 ): string {
   const paid = charges * RECHARGE;
   if (added > paid)
-    return askAboutUnpaidCredit(cluster, name) ?? 'when is money added without a new charge?';
+    return hintForUnpaidCredit(cluster, name) ?? 'when is money added without a new charge?';
   if (added < paid) return 'how can a usage end with the card charged, and nothing added?';
   if (deducted > used) return 'how does the store know that it has deducted this usage before?';
   if (deducted < priced) return 'what becomes of a usage whose first try has failed?';
@@ -27,8 +27,8 @@ export function askAboutSums(
   return 'the store knows that this account is low: what keeps a worker from charging it?';
 }
 
-/** Asks about the first credit to an account that has no new charge behind it. */
-function askAboutUnpaidCredit(cluster: Cluster, account: string): string | undefined {
+/** A hint about the first credit to an account that has no new charge behind it. */
+function hintForUnpaidCredit(cluster: Cluster, account: string): string | undefined {
   const creditIds = new Set<unknown>();
   const creditedCharges = new Set<unknown>();
   let charge: ReturnType<typeof callsOf>[number] | undefined;
@@ -55,7 +55,7 @@ export const callsAbout = (cluster: Cluster, account: string, untilMs: number) =
   lastCalls(cluster, {
     title: `about ${account} until ${formatRoundedSeconds(untilMs)}`,
     pick: ({ args, atMs }) => atMs <= untilMs && accountIn(args) === account,
-    gist: (value, { args }) =>
+    summarize: (value, { args }) =>
       value === args ? { ...(args as object), account: undefined } : value,
     rowsMax: ROWS_MAX,
   });

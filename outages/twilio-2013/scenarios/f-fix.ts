@@ -12,7 +12,12 @@ import {
   watchCharges,
 } from '../checks/balances.ts';
 import { DELAY_MAX_MS, FAULT_MS, isBillingMessage } from '../checks/envelope.ts';
-import { FEW_ACCOUNTS, type LedgerOptions, ledgerOf, type TrueLedger } from '../checks/ledger.ts';
+import {
+  FEW_ACCOUNTS,
+  type GroundTruthLedger,
+  type LedgerOptions,
+  ledgerOf,
+} from '../checks/ledger.ts';
 import type { BillingCluster } from '../checks/types.ts';
 
 const WARM_UP_MS = 60_000;
@@ -24,7 +29,7 @@ const LOST_SHARE = 0.3;
 const SLOW_SHARE = 0.2;
 
 /** Begins a fault that is over within `FAULT_MS`. */
-type Fault = (cluster: BillingCluster, ledger: TrueLedger) => void;
+type Fault = (cluster: BillingCluster, ledger: GroundTruthLedger) => void;
 
 /** Injects a fault of two minutes, and checks all that must hold during and after it. */
 export function survives(fault: Fault) {
@@ -36,7 +41,7 @@ export function survives(fault: Fault) {
 }
 
 /** The documented fault: the store comes back empty, and cannot be written. */
-export function restartsEmpty(_cluster: BillingCluster, ledger: TrueLedger): void {
+export function restartsEmpty(_cluster: BillingCluster, ledger: GroundTruthLedger): void {
   ledger.misconfigureStore('nothing', false, FAULT_MS);
 }
 
@@ -131,7 +136,7 @@ export function gatewayIsSilent(cluster: BillingCluster): void {
  * The store restarts while an answer is in flight, so that its state changes between two steps of a
  * worker.
  */
-export function restartsBetweenSteps(cluster: BillingCluster, ledger: TrueLedger): void {
+export function restartsBetweenSteps(cluster: BillingCluster, ledger: GroundTruthLedger): void {
   const [everyMs, forMs] = [15_000, 3000];
   let restarts = 0;
   let notBeforeMs = 0;
@@ -195,7 +200,7 @@ function crashesWhileInDoubt(cluster: BillingCluster): void {
 }
 
 /** The same incarnations of the workers see fault after fault, so their state accumulates. */
-export function faultsReturn(cluster: BillingCluster): void {
+export function recurringFaults(cluster: BillingCluster): void {
   const ledger = warmUp(cluster, { accounts: FEW_ACCOUNTS });
   for (const fault of [restartsEmpty, anyStepFails, restartsBetweenSteps, anyStepFails])
     runFault(cluster, fault);
@@ -206,7 +211,7 @@ export function faultsReturn(cluster: BillingCluster): void {
   expectFinalBalances(cluster);
 }
 
-function warmUp(cluster: BillingCluster, options?: LedgerOptions): TrueLedger {
+function warmUp(cluster: BillingCluster, options?: LedgerOptions): GroundTruthLedger {
   const ledger = ledgerOf(cluster, options);
   watchCharges(cluster);
   runNormally(cluster, WARM_UP_MS);

@@ -1,6 +1,6 @@
-/** The swarm: any faults of the envelope, together and set off by each other. */
+/** The swarm: any faults of the envelope, overlapping and triggering each other. */
 import { type Hunt, swarm } from 'faultlab';
-import { awaitRightConfiguration, watchCharges } from '../checks/balances.ts';
+import { waitForStoreRepair, watchCharges } from '../checks/balances.ts';
 import { clauses } from '../checks/clauses.ts';
 import { ENVELOPE, type StoreFault } from '../checks/envelope.ts';
 import { FEW_ACCOUNTS, ledgerOf } from '../checks/ledger.ts';
@@ -12,7 +12,7 @@ const LOADS = {
   'with the right balances': 'file',
 } as const;
 
-const drawn = swarm<BillingContract, StoreFault>({
+const baseSwarm = swarm<BillingContract, StoreFault>({
   envelope: ENVELOPE,
   clauses,
   scale: {
@@ -37,10 +37,10 @@ const drawn = swarm<BillingContract, StoreFault>({
 
 /** The swarm does not track the store's faults, so these must end before it checks recovery. */
 export const anyFaults = {
-  ...drawn,
+  ...baseSwarm,
   run(cluster: BillingCluster): void {
-    awaitRightConfiguration(cluster);
-    drawn.run(cluster);
+    waitForStoreRepair(cluster);
+    baseSwarm.run(cluster);
   },
 };
 

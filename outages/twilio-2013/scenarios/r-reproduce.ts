@@ -5,7 +5,7 @@
 import type { TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { scheduleTrigger } from '../../../labs/kit/outages.ts';
-import { TrueLedger } from '../checks/ledger.ts';
+import { GroundTruthLedger } from '../checks/ledger.ts';
 import type { BillingCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
@@ -26,8 +26,8 @@ const EXTRA_CHARGES_MIN = 5;
 const OBSERVED_MS = 110_000;
 
 /** Runs until the trigger is over, and checks that most accounts were overcharged. */
-function runTrigger(cluster: BillingCluster): { ledger: TrueLedger; before: Counts } {
-  const ledger = new TrueLedger(cluster);
+function runTrigger(cluster: BillingCluster): { ledger: GroundTruthLedger; before: Counts } {
+  const ledger = new GroundTruthLedger(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
     ledger.injectFault(event),
   );
@@ -62,7 +62,7 @@ interface Counts {
   readonly pendingUsages: number;
 }
 
-const countsOf = ({ charges, refusedWrites, pendingUsages }: TrueLedger) => ({
+const countsOf = ({ charges, refusedWrites, pendingUsages }: GroundTruthLedger) => ({
   charges,
   refusedWrites,
   pendingUsages,

@@ -53,10 +53,10 @@ function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProp
   const view = useMemo(() => new EditorView(), []);
   const states = useMemo(() => new Map<string, EditorState>(), []);
   /** Writes are made in order, and whatever reads the files waits for them. */
-  const written = useRef(Promise.resolve());
+  const pendingWrites = useRef(Promise.resolve());
 
   const write = (name: string, text: string) => {
-    written.current = written.current
+    pendingWrites.current = pendingWrites.current
       .then(() => store.write(lab.slug, { name, text }))
       .then(
         () => setWriteError(undefined),
@@ -64,15 +64,15 @@ function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProp
       );
     onEdit();
   };
-  const save = () => void written.current.then(onSave);
+  const save = () => void pendingWrites.current.then(onSave);
   const afterWrites = (action: () => Promise<void>) => () =>
-    perform(() => written.current.then(action));
+    perform(() => pendingWrites.current.then(action));
   const stateOf = (file: WorkFile) =>
     editorStateOf(file, {
       onChange: (text) => write(file.name, text),
       onSave: save,
       onProblem: setProblem,
-      typeErrors: () => written.current.then(() => store.typeErrors(lab.slug, file.name)),
+      typeErrors: () => pendingWrites.current.then(() => store.typeErrors(lab.slug, file.name)),
     });
 
   useLayoutEffect(() => {
@@ -88,12 +88,12 @@ function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProp
     });
     return () => void states.set(current.name, view.state);
   }, [current]);
-  const located = useRef(location);
+  const shownLocation = useRef(location);
   useLayoutEffect(() => {
     const file = files.find(({ name }) => name === location?.file);
-    if (location === undefined || file === undefined || location === located.current) return;
+    if (location === undefined || file === undefined || location === shownLocation.current) return;
     if (file !== current) return setCurrent(file);
-    located.current = location;
+    shownLocation.current = location;
     showLine(view, location.line);
     view.focus();
   }, [location, current]);

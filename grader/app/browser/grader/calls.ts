@@ -1,5 +1,5 @@
 /**
- * What a page can ask of a submission in a Web Worker, besides grading it. Each function runs in the
+ * The RPCs from a page to the grader's Web Worker, other than grading. Each function runs in the
  * worker, with the session of its connection. Its argument and its result are cloned.
  */
 import { replayIn } from '../../../grading/replay-run.ts';

@@ -1,15 +1,15 @@
-/** The grader as a page uses it. Pages get this module from `load.ts`. */
+/** The page's client for the grader's Web Workers. Pages get this module from `load.ts`. */
 import { problemReport } from '../../../grading/assemble.ts';
 import { gradeLoaded } from '../../../grading/grade-loaded.ts';
 import type { RunnerGradeOptions } from '../../../grading/options.ts';
 import type { BuildProblem, Report } from '../../../results/report.ts';
 import type { Runner } from '../../../runners/runner.ts';
-import type { WorkerAnswer } from '../../../runners/simulation/jobs.ts';
+import type { WorkerResponse } from '../../../runners/simulation/jobs.ts';
 import { type WorkerCrash, type WorkerHost, WorkerPool } from '../../../runners/simulation/pool.ts';
 import { ENDLESS_LOOP } from '../../../runners/simulation/runaways.ts';
 import { labOf } from './labs.ts';
 import type { ArgumentOf, CallName, ResultOf, Submission } from './protocol.ts';
-import { WorkerConnection, WorkerHung } from './worker-connection.ts';
+import { WorkerConnection, WorkerHungError } from './worker-connection.ts';
 
 /** More workers would each spend more time on warming up than they save. */
 const WORKERS_MAX = 4;
@@ -62,12 +62,12 @@ function webWorkerHost(submission: Submission): WorkerHost {
     advice: 'check the connection, and reload the page',
     start({ onAnswer, onCrash }) {
       // The last answer to a job is held until the worker is idle, so that it can then be reused.
-      let lastAnswer: WorkerAnswer = { type: 'ready' };
+      let lastAnswer: WorkerResponse = { type: 'ready' };
       const worker = new WorkerConnection(submission, (answer) => {
         if (answer.type === 'begin' || answer.type === 'seed') onAnswer(answer);
         else lastAnswer = answer;
       });
-      const follow = (request: Promise<unknown>) =>
+      const forwardResult = (request: Promise<unknown>) =>
         request.then(
           () => onAnswer(lastAnswer),
           (error: Error) => {
@@ -75,13 +75,13 @@ function webWorkerHost(submission: Submission): WorkerHost {
             onCrash(crashFromError(error));
           },
         );
-      follow(worker.opened);
-      return { send: (job) => void follow(worker.request(job)), kill: () => worker.close() };
+      forwardResult(worker.opened);
+      return { send: (job) => void forwardResult(worker.request(job)), kill: () => worker.close() };
     },
   };
 }
 
 const crashFromError = (error: Error): WorkerCrash =>
-  error instanceof WorkerHung
+  error instanceof WorkerHungError
     ? { limit: { ...ENDLESS_LOOP, evidence: error.message } }
     : { cause: `the error "${error.message}"` };

@@ -59,7 +59,7 @@ describe.skipIf(why)(`the grader in Chromium${why}`, { tags: ['long'], timeout: 
     );
     host = await hostFiles(files.set('index.html', Buffer.from('<!doctype html>')));
     browser = await launch();
-    // Neither may show in a run.
+    // Neither the time zone nor the locale may affect a run.
     const page = await browser.newPage({ timezoneId: 'Asia/Kolkata', locale: 'de-DE' });
     await page.goto(host.url, { timeout: 0 });
     grader = await page.evaluateHandle<Grader>(`import('${host.url}grader/client.js')`);

@@ -1,7 +1,7 @@
 /** The messages between a page and the grader in a Web Worker. */
 import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import type { SteeredScenario } from '../../../lab/own-scenario.ts';
-import type { WorkerAnswer, WorkerJob } from '../../../runners/simulation/jobs.ts';
+import type { WorkerJob, WorkerResponse } from '../../../runners/simulation/jobs.ts';
 import type { CALLS } from './calls.ts';
 
 export interface Submission {
@@ -24,7 +24,7 @@ export type WorkerRequest =
   | WorkerJob;
 
 export type WorkerMessage =
-  | { readonly type: 'answer'; readonly answer: WorkerAnswer }
+  | { readonly type: 'answer'; readonly answer: WorkerResponse }
   /** The worker is still making progress. */
   | { readonly type: 'heartbeat' }
   | { readonly type: 'idle'; readonly outcome: Outcome };

@@ -2,7 +2,7 @@
  * The page's side of one Web Worker with one submission. A worker that is closed while idle serves
  * the next connection, because a new one must load and warm up the grader.
  */
-import type { WorkerAnswer } from '../../../runners/simulation/jobs.ts';
+import type { WorkerResponse } from '../../../runners/simulation/jobs.ts';
 import type { Submission, WorkerMessage, WorkerRequest } from './protocol.ts';
 
 /**
@@ -13,7 +13,7 @@ const POLL_INTERVAL_MS = 1000;
 const SILENT_POLLS_MAX = 20;
 
 /** The worker has stopped answering, and was ended. */
-export class WorkerHung extends Error {
+export class WorkerHungError extends Error {
   constructor() {
     super('a run did not return, not even when it was cut off, and its worker was ended');
   }
@@ -36,7 +36,7 @@ export class WorkerConnection {
   #silentPolls = 0;
   #endedBy: Error | undefined;
 
-  constructor(submission: Submission, onAnswer?: (answer: WorkerAnswer) => void) {
+  constructor(submission: Submission, onAnswer?: (answer: WorkerResponse) => void) {
     this.#worker =
       idleWorkers.pop() ?? new Worker(new URL('worker.js', import.meta.url), { type: 'module' });
     this.#worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {
@@ -83,7 +83,7 @@ export class WorkerConnection {
   /** Opening is not limited, because it waits for the network. */
   #poll(): void {
     if (!this.#isOpen || this.#pending.length === 0) return;
-    if (++this.#silentPolls > SILENT_POLLS_MAX) this.#terminate(new WorkerHung());
+    if (++this.#silentPolls > SILENT_POLLS_MAX) this.#terminate(new WorkerHungError());
   }
 
   #terminate(reason: Error): void {

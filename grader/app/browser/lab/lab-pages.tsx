@@ -77,13 +77,13 @@ function useTestsOnSave({ backend }: App, lab: LabSummary, session: LabSession |
   useEffect(() => {
     if (session === undefined) return;
     // Real servers take minutes and much memory, so they wait until the student has asked once.
-    const isEager = () => lab.kind !== 'servers' || session.lastOutcome.peek() !== undefined;
-    if (isEager()) session.test();
+    const shouldAutoTest = () => lab.kind !== 'servers' || session.lastOutcome.peek() !== undefined;
+    if (shouldAutoTest()) session.test();
     const stopWatching = backend.watch?.(lab.slug, (event) => {
       setConnected(event !== 'disconnected');
       if (event !== 'saved') return;
       session.markEdited();
-      if (isEager()) session.retest();
+      if (shouldAutoTest()) session.retest();
     });
     return () => {
       stopWatching?.();

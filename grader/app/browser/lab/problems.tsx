@@ -1,7 +1,7 @@
-/** What is wrong with a submission before any scenario runs. */
+/** Shows a submission's build errors and type errors. */
 import type { BuildProblem } from '../../../results/report.ts';
 import { plural } from '../../../results/text.ts';
-import { LocatedText } from './located-text.tsx';
+import { TextWithSourceLinks } from './source-links.tsx';
 
 export function BuildProblems({ problems }: { readonly problems: readonly BuildProblem[] }) {
   return (
@@ -10,7 +10,7 @@ export function BuildProblems({ problems }: { readonly problems: readonly BuildP
       {problems.map(({ where, text, line, advice }) => (
         <div key={where + text}>
           <code>
-            <LocatedText text={where} />
+            <TextWithSourceLinks text={where} />
           </code>{' '}
           {text}
           {line?.trim() && <pre>{line.trim()}</pre>}

@@ -39,7 +39,7 @@ export function Results({ lab, content, session, isConnected }: ResultsProps) {
   const body = useRef<HTMLDivElement>(null);
   const hasNotice = problems.length > 0 || error !== undefined;
   const isFinished =
-    outcome?.report.verdict === 'passed' && session.wholeReport.value?.verdict === 'passed';
+    outcome?.report.verdict === 'passed' && session.fullReport.value?.verdict === 'passed';
   useEffect(() => {
     if (hasNotice || isFinished || tab === 'Questions') body.current?.scrollTo(0, 0);
   }, [hasNotice, isFinished, tab]);
@@ -93,7 +93,7 @@ function Toolbar({
   const results = [...session.results.value.values()];
   const earned = sum([
     ...results.map((result) => result.earned),
-    ...(session.wholeReport.value?.parts ?? []).map(({ explain }) => explain?.earned ?? 0),
+    ...(session.fullReport.value?.parts ?? []).map(({ explain }) => explain?.earned ?? 0),
   ]);
   const failedCount = results.filter(({ verdict }) => verdict === 'failed').length;
   const summary = session.lastOutcome.value?.report.problems.length

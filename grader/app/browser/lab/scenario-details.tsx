@@ -6,14 +6,14 @@ import { explainNotation } from '../../../results/legend.ts';
 import type { Chart, Finding, ScenarioResult } from '../../../results/report.ts';
 import { formatBareSeconds, plural } from '../../../results/text.ts';
 import { chartOf } from '../../../viewer/run/browser/chart.ts';
-import { blocksOf } from '../../../viewer/run/close-up.ts';
+import { blocksOf } from '../../../viewer/run/picture-blocks.ts';
 import type { LabContent, LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
 import { useApp } from '../context.ts';
 import { Embedded } from '../embedded.tsx';
 import { useHints } from './hints.tsx';
-import { LocatedText } from './located-text.tsx';
 import type { LabSession } from './session.ts';
+import { TextWithSourceLinks } from './source-links.tsx';
 
 interface DetailsProps {
   readonly lab: LabSummary;
@@ -40,12 +40,12 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
       )}
       {finding && (
         <p class="keeps-lines">
-          <LocatedText text={finding.evidence} />
+          <TextWithSourceLinks text={finding.evidence} />
         </p>
       )}
       {stubs?.scenario === id && (
         <p class="notice warning keeps-lines">
-          <LocatedText text={stubs.text} />
+          <TextWithSourceLinks text={stubs.text} />
         </p>
       )}
       {firstBad?.verdict === 'undecided' && (

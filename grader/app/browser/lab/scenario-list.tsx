@@ -17,7 +17,7 @@ interface ListProps {
 
 export function ScenarioList(props: ListProps) {
   const { parts } = props.content;
-  const reported = props.session.wholeReport.value?.parts ?? [];
+  const reported = props.session.fullReport.value?.parts ?? [];
   // The student's own scenarios are a part that only a report knows of.
   const ownParts = reported.filter(({ id }) => !parts.some((part) => part.id === id));
   const isShort = parts.flatMap((part) => part.scenarios).length <= EXPANDED_SCENARIOS_MAX;

@@ -22,12 +22,12 @@ function openSession() {
   return {
     session,
     test,
-    asked: () => test.mock.calls.map(([, { only }]) => only?.join() ?? 'all'),
+    requestedScenarios: () => test.mock.calls.map(([, { only }]) => only?.join() ?? 'all'),
   };
 }
 
 test('a save tests the failing scenario, and all once that passes', async () => {
-  const { session, test, asked } = openSession();
+  const { session, test, requestedScenarios } = openSession();
   test
     .mockResolvedValueOnce(outcomeOf({ A1: 'undecided', A2: 'failed', A3: 'failed' }))
     .mockResolvedValueOnce(outcomeOf({ A2: 'failed' }))
@@ -38,7 +38,7 @@ test('a save tests the failing scenario, and all once that passes', async () => 
   await session.retest();
   expect([...session.results.value.values()].map(({ revision }) => revision)).toEqual([0, 1, 0]);
   await session.retest();
-  expect(asked()).toEqual(['all', 'A2', 'A2', 'all']);
+  expect(requestedScenarios()).toEqual(['all', 'A2', 'A2', 'all']);
   expect(session.selected.value).toBe('A3');
 });
 
@@ -52,10 +52,10 @@ test('a test that was overtaken changes nothing, even if it still ends', async (
       }),
     )
     .mockResolvedValueOnce(outcomeOf({ A1: 'passed' }));
-  const overtaken = session.test();
+  const superseded = session.test();
   await session.test();
   finish(outcomeOf({ A1: 'failed' }));
-  await overtaken;
+  await superseded;
   expect(test.mock.calls[0]?.[1].signal.aborted).toBe(true);
   expect(session.results.value.get('A1')?.verdict).toBe('passed');
   expect(session.activity.value).toEqual({ kind: 'idle' });

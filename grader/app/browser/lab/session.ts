@@ -1,6 +1,7 @@
 /**
- * The tests of one open lab. As in `lab test --watch`, a save tests the failing scenario first, and
- * all scenarios once that one passes. A new test ends the one before it.
+ * Runs the tests of the open lab, and holds their results. As in `lab test --watch`, a save tests
+ * the failing scenario first, and all scenarios once that one passes. A new test cancels the
+ * previous one.
  */
 import { batch, signal } from '@preact/signals';
 import type { GradingProgress } from '../../../grading/options.ts';
@@ -38,8 +39,10 @@ export class LabSession {
   readonly revision = signal(0);
   readonly results = signal<ReadonlyMap<string, CachedResult>>(new Map());
   readonly lastOutcome = signal<TestOutcome | undefined>(undefined);
-  /** The last report on all scenarios. Only that knows blocked parts, and points for answers. */
-  readonly wholeReport = signal<Report | undefined>(undefined);
+  /**
+   * The last report on all scenarios. Only it has the blocked parts, and the points for answers.
+   */
+  readonly fullReport = signal<Report | undefined>(undefined);
   /** The scenario whose details are shown. */
   readonly selected = signal<string | undefined>(undefined);
   readonly #options: SessionOptions;
@@ -48,7 +51,7 @@ export class LabSession {
   #pending: Task | undefined;
   #isSuspended = false;
   /** The last automatic selection. Any other selection was made by the student, and is kept. */
-  #suggested: string | undefined;
+  #autoSelected: string | undefined;
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -65,7 +68,7 @@ export class LabSession {
 
   /** Tests the selected scenario if it has failed, and everything unless it still fails. */
   retest(): Promise<void> {
-    const focus = this.#focus();
+    const focus = this.#selectedResult();
     if (focus === undefined || focus.verdict === 'passed') return this.test();
     return this.#start(async (signal) => {
       const { verdict } = await this.#grade(focus.id, signal);
@@ -105,14 +108,14 @@ export class LabSession {
     const { lab, backend, onTested } = this.#options;
     const revision = this.revision.peek();
     this.activity.value = { kind: 'testing', only, done: 0, total: 0 };
-    this.#suggested = this.selected.peek();
+    this.#autoSelected = this.selected.peek();
     const onProgress = (progress: GradingProgress) => {
       if (signal.aborted) return;
       if (progress.type === 'scenario') {
         this.#cacheResults([progress.result], revision);
         const isFirstFailure =
-          progress.result.verdict === 'failed' && this.#focus()?.verdict !== 'failed';
-        if (only === undefined && isFirstFailure) this.#suggest(progress.result.id);
+          progress.result.verdict === 'failed' && this.#selectedResult()?.verdict !== 'failed';
+        if (only === undefined && isFirstFailure) this.#autoSelect(progress.result.id);
       } else if (progress.type === 'seeds')
         this.activity.value = { kind: 'testing', only, done: progress.done, total: progress.total };
       else if (progress.type === 'shrinking')
@@ -137,20 +140,20 @@ export class LabSession {
     if (isWhole) {
       // A blocked part was not run, so its earlier results must go.
       this.results.value = new Map();
-      this.wholeReport.value = report;
+      this.fullReport.value = report;
       const first = (wanted: string) => results.find(({ verdict }) => verdict === wanted);
-      this.#suggest((first('failed') ?? first('undecided'))?.id);
+      this.#autoSelect((first('failed') ?? first('undecided'))?.id);
     }
     this.#cacheResults(results, revision);
   }
 
-  #focus(): CachedResult | undefined {
+  #selectedResult(): CachedResult | undefined {
     return this.results.peek().get(this.selected.peek() ?? '');
   }
 
-  #suggest(scenario: string | undefined): void {
-    if (this.selected.peek() !== this.#suggested) return;
-    this.#suggested = scenario;
+  #autoSelect(scenario: string | undefined): void {
+    if (this.selected.peek() !== this.#autoSelected) return;
+    this.#autoSelected = scenario;
     this.selected.value = scenario;
   }
 

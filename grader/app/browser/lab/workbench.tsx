@@ -10,9 +10,9 @@ import { ErrorNotice, fetchContent, Loaded, useAction, useLoading } from '../loa
 import { Prose } from '../prose.tsx';
 import { ScrollPane } from '../scroll-pane.tsx';
 import { Clusters } from './clusters.tsx';
-import { LocateContext } from './located-text.tsx';
 import { Results } from './results.tsx';
 import type { LabSession } from './session.ts';
+import { GoToSourceContext } from './source-links.tsx';
 import { Splitter } from './splitter.tsx';
 
 type Pane = 'Handout' | 'Code' | 'Results';
@@ -37,8 +37,8 @@ export function Workbench(props: WorkbenchProps) {
   const element = useRef<HTMLDivElement>(null);
   const hasEditor = loadEditor !== undefined && isRunnable;
   const panes: Pane[] = hasEditor ? ['Handout', 'Code', 'Results'] : ['Handout', 'Results'];
-  const onLocate = (place: SourceLocation) => {
-    setLocation(place);
+  const goToSource = (target: SourceLocation) => {
+    setLocation(target);
     setPane('Code');
   };
   const onSave = () => {
@@ -110,9 +110,9 @@ export function Workbench(props: WorkbenchProps) {
       {isRunnable && (
         <section class="results-pane" aria-label="Results" tabIndex={-1}>
           {isStarted && content.status === 'loaded' && (
-            <LocateContext.Provider value={hasEditor ? onLocate : undefined}>
+            <GoToSourceContext.Provider value={hasEditor ? goToSource : undefined}>
               <Results {...{ lab, session, isConnected }} content={content.value} />
-            </LocateContext.Provider>
+            </GoToSourceContext.Provider>
           )}
           {!isStarted &&
             (hasEditor ? <ErrorNotice message={props.startError} /> : <Start lab={lab} />)}
@@ -147,7 +147,10 @@ function Editor(props: EditorProps) {
   );
 }
 
-/** Handouts name commands, so a reader who has no terminal needs to know what stands for them. */
+/**
+ * Handouts name commands, so a reader who has no terminal needs to know their equivalents on this
+ * page.
+ */
 function NoTerminalNotice({ lab: { kind } }: { readonly lab: LabSummary }) {
   if (useApp().backend.command !== undefined) return null;
   if (kind === 'simulation')

@@ -11,13 +11,13 @@ export async function request(
   const init = body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) };
   const response = await fetch(`api/${path}`, { ...init, signal }).catch(() => {
     signal?.throwIfAborted();
-    throw new Error(ENDED);
+    throw new Error(SERVER_GONE_MESSAGE);
   });
   if (!response.ok) throw new Error(await response.text());
   return response;
 }
 
-const ENDED = 'The server of this page has ended. Start it again in the terminal.';
+const SERVER_GONE_MESSAGE = 'The server of this page has ended. Start it again in the terminal.';
 
 const call = async (path: string, body?: unknown, signal?: AbortSignal) =>
   (await request(path, body, signal)).json();
@@ -62,5 +62,5 @@ async function test(lab: string, { only, signal, onProgress }: TestOptions): Pro
     }
   }
   signal.throwIfAborted();
-  throw new Error(ENDED);
+  throw new Error(SERVER_GONE_MESSAGE);
 }

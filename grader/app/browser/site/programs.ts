@@ -3,7 +3,7 @@ import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import type { BuildProblem } from '../../../results/report.ts';
 import { sanitizeProblem } from '../../../results/sanitize.ts';
 import type { BuildResult } from '../../backend.ts';
-import { SITE_PATHS, type SiteLab, type Sources, type Work } from '../../site/data.ts';
+import { type LabWork, SITE_PATHS, type SiteLab, type Sources } from '../../site/data.ts';
 import type { Connection } from '../grader/client.ts';
 import { loadGrader } from '../grader/load.ts';
 import type { Submission } from '../grader/protocol.ts';
@@ -12,7 +12,7 @@ import type { CompileOutcome } from './compiler-worker.ts';
 import type { SiteStorage } from './storage.ts';
 import { ToolWorker } from './tool-worker.ts';
 
-export class Programs {
+export class ProgramBuilder {
   readonly #storage: SiteStorage;
   readonly #compiler = new ToolWorker<Sources, CompileOutcome>({
     path: SITE_PATHS.compilerWorker,
@@ -31,8 +31,8 @@ export class Programs {
   }
 
   async sourcesOf(slug: string): Promise<Sources> {
-    const work = await this.#workOn(slug);
-    return { ...work, used: await Promise.all(work.lab.uses.map((used) => this.#workOn(used))) };
+    const work = await this.#loadWork(slug);
+    return { ...work, used: await Promise.all(work.lab.uses.map((used) => this.#loadWork(used))) };
   }
 
   /** The stored work on a lab. The result is the same object for as long as its code is the same. */
@@ -52,7 +52,7 @@ export class Programs {
       : { kind: 'built', value: { lab: sources.lab.slug, ...outcome } };
   }
 
-  async #workOn(slug: string): Promise<Work> {
+  async #loadWork(slug: string): Promise<LabWork> {
     const lab = await fetchContent<SiteLab>(SITE_PATHS.lab(slug));
     // A later version of the course may have made a file a given one.
     const edits = Object.entries(this.#storage.edits(slug)).filter(
@@ -85,9 +85,10 @@ export async function inWorker<Value>(
   return { kind: 'built', value: await use(worker).finally(worker.close) };
 }
 
-const codeOf = ({ files }: Work) => Object.entries(files).filter(([name]) => name.endsWith('.ts'));
+const codeOf = ({ files }: LabWork) =>
+  Object.entries(files).filter(([name]) => name.endsWith('.ts'));
 
-export const isSkeleton = ({ lab, files }: Work) =>
+export const isSkeleton = ({ lab, files }: LabWork) =>
   Object.entries(lab.skeleton).every(([name, text]) => files[name] === text);
 
 const unwrittenLabProblem = (lab: SiteLab, other: SiteLab): BuildProblem => ({

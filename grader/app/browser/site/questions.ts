@@ -3,16 +3,19 @@ import {
   ANSWERS_FILE,
   type AnswersFile,
   parseAnswers,
-  withTry,
+  withAttempt,
 } from '../../../questions/answers.ts';
 import { answerProblemOf } from '../../../questions/question.ts';
 import type { QuestionSheet } from '../../../questions/sheet.ts';
 import type { Backend, BuildResult } from '../../backend.ts';
 import { quizOf } from '../../quiz.ts';
-import { inWorker, type Programs } from './programs.ts';
+import { inWorker, type ProgramBuilder } from './programs.ts';
 import type { SiteStorage } from './storage.ts';
 
-export function createQuestions(storage: SiteStorage, programs: Programs): Backend['questions'] {
+export function createQuestions(
+  storage: SiteStorage,
+  programs: ProgramBuilder,
+): Backend['questions'] {
   /** The last sheet of each lab. Making one takes many runs, which an answer must not wait for. */
   const sheets = new Map<string, BuildResult<QuestionSheet>>();
 
@@ -46,7 +49,7 @@ export function createQuestions(storage: SiteStorage, programs: Programs): Backe
       const problem = answerProblemOf(question, answer);
       if (problem !== undefined)
         throw new Error(`${JSON.stringify(answer)} does not count as a try: ${problem}.`);
-      const answers = withTry(answersTo(lab), question, answer);
+      const answers = withAttempt(answersTo(lab), question, answer);
       storage.setFile(lab, ANSWERS_FILE, `${JSON.stringify(answers, null, 2)}\n`);
       return { kind: 'built', value: quizOf(sheet.value, answers) };
     },

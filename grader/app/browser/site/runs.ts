@@ -5,14 +5,17 @@ import type { BuildResult, RunChoice, TestOptions, TestOutcome } from '../../bac
 import type { Sources, TextFiles } from '../../site/data.ts';
 import { loadGrader } from '../grader/load.ts';
 import type { Submission } from '../grader/protocol.ts';
-import { inWorker, isSkeleton, type Programs } from './programs.ts';
+import { inWorker, isSkeleton, type ProgramBuilder } from './programs.ts';
 
-export class Runs {
-  readonly #programs: Programs;
-  /** The shrunk failures of each build, as `A1 7`. Finding one again would take seconds. */
+export class SiteRunner {
+  readonly #programs: ProgramBuilder;
+  /**
+   * The shrunk failures of each build, keyed by scenario and seed. Finding one again would take
+   * seconds.
+   */
   readonly #shrunk = new WeakMap<Submission, Map<string, ShrinkResult>>();
 
-  constructor(programs: Programs) {
+  constructor(programs: ProgramBuilder) {
     this.#programs = programs;
   }
 

@@ -58,7 +58,7 @@ export class SiteStorage {
   }
 
   /**
-   * Without a text, the file is the skeleton's again.
+   * An undefined text resets the file to the skeleton.
    * @throws {Error} if the browser refuses. The text is then kept in memory.
    */
   setFile(lab: string, name: string, text: string | undefined): void {
@@ -84,13 +84,13 @@ export class SiteStorage {
   }
 
   #keysBelow(prefix: string): string[] {
-    const stored = ifAllowed(() => Object.keys(localStorage)) ?? [];
+    const stored = tryRead(() => Object.keys(localStorage)) ?? [];
     const keys = new Set([...stored, ...this.#unsaved.keys()]);
     return [...keys].filter((key) => key.startsWith(prefix)).sort();
   }
 
   #get(key: string): string | undefined {
-    return this.#unsaved.get(key) ?? ifAllowed(() => localStorage.getItem(key)) ?? undefined;
+    return this.#unsaved.get(key) ?? tryRead(() => localStorage.getItem(key)) ?? undefined;
   }
 
   /** Returns whether the value will outlast the tab. */
@@ -107,7 +107,7 @@ export class SiteStorage {
 }
 
 /** A browser that blocks cookies throws at any use of `localStorage`. */
-function ifAllowed<Value>(read: () => Value): Value | undefined {
+function tryRead<Value>(read: () => Value): Value | undefined {
   try {
     return read();
   } catch {

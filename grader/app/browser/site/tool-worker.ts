@@ -1,4 +1,4 @@
-/** A function that runs in a Web Worker of its own: the worker's side, and the page's. */
+/** The server and the client for calling a function in a dedicated Web Worker. */
 
 type Reply<Result> = { readonly result: Result } | { readonly error: string };
 

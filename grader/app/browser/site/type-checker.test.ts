@@ -5,10 +5,10 @@ import { isSimulated, type SimulatedLab } from '../../../lab/lab.ts';
 import { readText } from '../../../os/files.ts';
 import { givenFile, isGraderFixture, labFolder, solutionFolder } from '../../../os/paths.ts';
 import { filesBelow } from '../../../testing/static-host.ts';
-import type { Work } from '../../site/data.ts';
+import type { LabWork } from '../../site/data.ts';
 import { declarations } from '../../site/tools.ts';
 
-function workOf(lab: SimulatedLab, folder: string): Work {
+function workOf(lab: SimulatedLab, folder: string): LabWork {
   const { slug, given, uses = [] } = lab;
   const files = Object.fromEntries([
     ...[...filesBelow(folder)].map(([name, bytes]) => [name, bytes.toString()]),

@@ -1,4 +1,7 @@
-/** The choices that concern several nodes: goals, cuts, operations with inputs, and time for all. */
+/**
+ * The cluster-wide steering controls: goals, partitions, operations with inputs, and advancing
+ * time.
+ */
 import { useState } from 'preact/hooks';
 import type { SteeringStep } from '../../../lab/steering-script.ts';
 import { formatInput } from '../../../steering/format.ts';
@@ -101,34 +104,34 @@ function OperationForm({
   );
 }
 
-/** What can stand between a node and its partners in the sentence of {@link GoalForm}. */
-interface Relation {
+/** An action between a node and some of its peers: the verb in the sentence of {@link GoalForm}. */
+interface PeerAction {
   readonly text: string;
-  readonly partners: readonly string[];
-  readonly stepWith: (partners: readonly string[]) => SteeringStep;
+  readonly peers: readonly string[];
+  readonly stepWith: (peers: readonly string[]) => SteeringStep;
 }
 
-function relationsOf({ goals, nodes }: SteeringView, node: string): Relation[] {
+function peerActionsOf({ goals, nodes }: SteeringView, node: string): PeerAction[] {
   const all = nodes.map(({ id }) => id);
   const mayBeCut = nodes.some(({ id, actions }) => id === node && actions.includes('cut'));
-  const cut: Relation = {
+  const cut: PeerAction = {
     text: 'is cut off from',
-    partners: all,
+    peers: all,
     stepWith: (from) => ({ do: 'cut', node, from }),
   };
   return [
     ...goals
       .filter((goal) => goal.nodes?.includes(node))
       .map(
-        ({ name, text, partners }): Relation => ({
+        ({ name, text, peers }): PeerAction => ({
           text,
-          partners,
+          peers,
           stepWith: (chosen) => ({ do: 'reach', goal: name, node, with: chosen }),
         }),
       ),
     {
       text: 'exchanges all waiting messages with',
-      partners: all,
+      peers: all,
       stepWith: (chosen) => ({ do: 'exchange', among: [node, ...chosen] }),
     },
     ...(mayBeCut ? [cut] : []),
@@ -142,29 +145,29 @@ function GoalForm({ view, onStep }: StepControlProps) {
   const [text, setText] = useState<string>();
   const [checked, setChecked] = useState<readonly string[]>([]);
   const node = ids[index] ?? '';
-  const relations = relationsOf(view, node);
-  const relation = relations.find((each) => each.text === text) ?? relations[0];
-  if (relation === undefined) return null;
-  const candidates = relation.partners.filter((id) => id !== node);
-  const partners = candidates.filter((id) => checked.includes(id));
+  const peerActions = peerActionsOf(view, node);
+  const peerAction = peerActions.find((each) => each.text === text) ?? peerActions[0];
+  if (peerAction === undefined) return null;
+  const candidates = peerAction.peers.filter((id) => id !== node);
+  const peers = candidates.filter((id) => checked.includes(id));
   const toggle = (id: string) =>
-    setChecked(partners.includes(id) ? partners.filter((each) => each !== id) : [...partners, id]);
+    setChecked(peers.includes(id) ? peers.filter((each) => each !== id) : [...peers, id]);
   return (
-    <form aria-label="Goal" onSubmit={submitHandler(() => onStep(relation.stepWith(partners)))}>
+    <form aria-label="Goal" onSubmit={submitHandler(() => onStep(peerAction.stepWith(peers)))}>
       <Select label="The node" options={ids} index={index} onChange={setIndex} />
       <Select
         label="Its goal"
-        options={relations.map((each) => each.text)}
-        index={relations.indexOf(relation)}
-        onChange={(i) => setText(relations[i]?.text)}
+        options={peerActions.map((each) => each.text)}
+        index={peerActions.indexOf(peerAction)}
+        onChange={(i) => setText(peerActions[i]?.text)}
       />
-      <fieldset aria-label="Its partners">
+      <fieldset aria-label="Its peers">
         {candidates.map((id, i) => (
           <label key={id}>
             <input
               type="checkbox"
-              checked={partners.includes(id)}
-              required={i === 0 && partners.length === 0}
+              checked={peers.includes(id)}
+              required={i === 0 && peers.length === 0}
               onChange={() => toggle(id)}
             />
             {id}

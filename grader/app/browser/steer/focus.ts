@@ -1,4 +1,4 @@
-/** A step often removes the button that was pressed. The keyboard must not lose its place then. */
+/** Restores the keyboard focus when a steering step removes the button that was pressed. */
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 

@@ -1,4 +1,4 @@
-/** The waiting messages, newest first, each with what can be done to it. */
+/** Lists the pending messages, newest first, with their action buttons. */
 import { useState } from 'preact/hooks';
 import { StepButton, type StepControlProps } from './step-button.tsx';
 

@@ -1,4 +1,4 @@
-/** Each node with its state, and with what can be done to it. */
+/** Lists the nodes with their states and action buttons. */
 import type { NodeView } from '../../../steering/view.ts';
 import { StepButton, type StepControlProps } from './step-button.tsx';
 
@@ -64,7 +64,7 @@ function NodeActions({
         .map((action) => (
           <StepButton
             {...props}
-            key={SLOTS[action]}
+            key={BUTTON_KEYS[action]}
             label={action === 'timer' ? 'time passes' : action}
             step={{ do: action, node: id }}
           />
@@ -74,7 +74,7 @@ function NodeActions({
 }
 
 /** An action and its opposite share a button, which thus keeps the focus. */
-const SLOTS = {
+const BUTTON_KEYS = {
   timer: 'slot of time',
   crash: 'slot of power',
   restart: 'slot of power',

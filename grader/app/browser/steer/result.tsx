@@ -1,4 +1,7 @@
-/** What the last step has caused: its effects, a broken rule, or the reason why it was refused. */
+/**
+ * Shows the result of the last steering step: its effects, a broken rule, or the reason why it was
+ * refused.
+ */
 import { seconds } from '../../../results/text.ts';
 import { describeStepIn } from '../../../steering/format.ts';
 import type { Outcome, SteeringView } from '../../../steering/view.ts';

@@ -1,4 +1,4 @@
-/** The steps of the current branch, the way back and forward, and the form that saves them. */
+/** Lists the steps of the current branch, with Back and Forward buttons and a form to save them. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { SteeringStep } from '../../../lab/steering-script.ts';
 import { plural } from '../../../results/text.ts';

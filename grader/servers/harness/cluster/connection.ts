@@ -4,7 +4,7 @@ import type { NodeId } from '../../../node.ts';
 import type { Address } from '../machines/machine.ts';
 
 /** The faults on one direction of a link. */
-export interface Shape {
+export interface LinkShaping {
   /** Nothing arrives. */
   readonly cut?: boolean;
   /** The bandwidth limit in kilobytes per second. There is none when absent. */
@@ -15,7 +15,7 @@ export interface Shape {
 const TICK_MS = 10;
 
 interface PipeOptions extends Pick<Route, 'rewrite'> {
-  readonly shape: () => Shape;
+  readonly shape: () => LinkShaping;
   readonly count: (bytes: number) => void;
 }
 
@@ -24,7 +24,7 @@ class Pipe {
   readonly #queue: { readonly dueMs: number; bytes: Buffer }[] = [];
   readonly #from: Socket;
   readonly #to: Socket;
-  readonly #shape: () => Shape;
+  readonly #shape: () => LinkShaping;
   #creditBytes = 0;
   #lastMs = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -98,7 +98,7 @@ export type Peer = NodeId | undefined;
 
 /** What a connection needs from `Links`. */
 export interface ConnectionOwner {
-  shapeOf(from: Peer, to: Peer): Shape;
+  shapeOf(from: Peer, to: Peer): LinkShaping;
   count(from: Peer, to: Peer, bytes: number): void;
   remove(connection: Connection): void;
 }

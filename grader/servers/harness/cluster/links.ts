@@ -11,12 +11,12 @@ import type { Address } from '../machines/machine.ts';
 import {
   Connection,
   type ConnectionOwner,
+  type LinkShaping,
   type Peer,
   type Route,
-  type Shape,
 } from './connection.ts';
 
-const HEALTHY: Shape = {};
+const HEALTHY: LinkShaping = {};
 
 export interface LinksSpec {
   readonly targets: Readonly<Record<NodeId, Address>>;
@@ -34,7 +34,7 @@ export const CLIENTS = 'clients';
 
 /** All links of a cluster, and those of its clients. */
 export class Links {
-  readonly #shapes = new Map<string, Shape>();
+  readonly #shapes = new Map<string, LinkShaping>();
   readonly #bytes = new Map<string, number>();
   readonly #listeners: Server[] = [];
   readonly #connections = new Set<Connection>();
@@ -91,7 +91,7 @@ export class Links {
   }
 
   /** An unidentified caller could be any node, so it is cut off only when all of them are. */
-  #shapeOf(from: Peer, to: Peer): Shape {
+  #shapeOf(from: Peer, to: Peer): LinkShaping {
     if (from && to) return this.#shapes.get(`${from} ${to}`) ?? HEALTHY;
     const others = this.#names.filter((name) => ![CLIENTS, from, to].includes(name));
     const isCut = (other: NodeId) => this.isCut(from ?? other, to ?? other);
@@ -117,7 +117,7 @@ export class Links {
   }
 
   /** Shapes the traffic from one node to another, whichever of them opened the connection. */
-  shape(from: NodeId, to: NodeId, shape: Shape): void {
+  shape(from: NodeId, to: NodeId, shape: LinkShaping): void {
     const unknown = [from, to].find((end) => !this.#names.includes(end));
     if (unknown !== undefined) {
       throw new Error(`no link has the end ${unknown}; the ends are ${this.#names.join(', ')}`);

@@ -21,14 +21,14 @@ export interface Infrastructure {
   readonly links: Links;
 }
 
-export interface Provider extends Pick<Backend, 'createMachines'> {
+export interface InfrastructureProvider extends Pick<Backend, 'createMachines'> {
   /** @default TCP proxies */
   readonly openLinks?: (spec: LinksSpec) => Promise<Links>;
 }
 
 /** Creates machines and links, and lets `boot` start a cluster on them. Cleans up if it throws. */
 export async function provision<C>(
-  backend: Provider,
+  backend: InfrastructureProvider,
   { nodes, diskMb }: ServersSpec,
   boot: (infrastructure: Infrastructure) => Promise<C>,
 ): Promise<C> {

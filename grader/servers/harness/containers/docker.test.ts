@@ -30,7 +30,8 @@ describe.skipIf(!hasImage)('containers are refused', { tags: ['long'] }, async (
   test.skipIf(!canMount)('if they do not see the folder of the clusters', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'faultlab-unshared-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    // Docker sees a mount of another namespace no more than it sees the host from a virtual machine.
+    // A mount in another namespace is invisible to Docker, like a host folder that its VM does not
+    // share.
     const script = 'mount -t tmpfs none "$0" && exec "$@"';
     const prefix = ['unshare', '--mount', 'sh', '-c', script, folder];
     expect(await doctor(prefix, { FAULTLAB_STATE: folder })).toContain(

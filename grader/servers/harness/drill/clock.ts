@@ -1,5 +1,5 @@
 /**
- * Gives a call of the submission a clock of its own. Calls share one process, but may stand for
+ * Skews the clocks for one call into the submission. Calls share one process, but may stand for
  * workers on different machines, whose clocks must not be compared.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';

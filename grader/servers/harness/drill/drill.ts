@@ -1,7 +1,7 @@
 /**
- * The interface of a scenario on real servers: the cluster, the submission, workloads and
- * assertions. The same scenario serves `lab test`, where the submission repairs the cluster, and
- * `lab up`, where a person does.
+ * A drill is one run of a scenario on real servers. This is the API that the scenario uses: the
+ * cluster, the submission, workloads and assertions. The same scenario serves `lab test`, where the
+ * submission repairs the cluster, and `lab up`, where a person does.
  */
 
 import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';

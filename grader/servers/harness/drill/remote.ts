@@ -34,12 +34,12 @@ export type FromChild =
   | { type: 'log'; text: string };
 
 /** Binds a system to the submission's process. */
-export interface SubmissionBinding<Facts> {
+export interface SubmissionBinding<Metadata> {
   /** The module that a submission imports. */
   readonly api: object;
   readonly ClientError: ClientErrorClass;
   /** Builds the first argument of each call from the result of the cluster's `facts()`. */
-  readonly createCluster: (facts: Facts, machine: MachineInfo | undefined) => unknown;
+  readonly createCluster: (facts: Metadata, machine: MachineInfo | undefined) => unknown;
 }
 
 let binding: SubmissionBinding<never>;
@@ -137,7 +137,7 @@ function receive(message: ToChild): void {
 }
 
 /** Serves the grader's messages in this process. Each system's `child.ts` calls it. */
-export function hostSubmission<Facts>(system: SubmissionBinding<Facts>): void {
+export function hostSubmission<Metadata>(system: SubmissionBinding<Metadata>): void {
   binding = system;
   process.on('message', receive);
   process.on('disconnect', () => process.exit());

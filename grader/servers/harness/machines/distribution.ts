@@ -29,7 +29,9 @@ export interface Distribution {
 export const defaultHomesOf = (system: string): string[] =>
   [...HOMEBREW_ROOTS, '/opt'].map((root) => join(root, system));
 
-/** Adds Homebrew's formula, or else the script that fetches the jars, to how a system is downloaded. */
+/**
+ * Extends download instructions with Homebrew's formula, or else the script that fetches the jars.
+ */
 export function withOtherSources(download: string, system: string): string {
   if (localPackageManager() === 'brew') return `brew install ${system}; or ${download}`;
   const script = relative('.', join(ROOT, 'scripts', 'setup', `${system}-home.sh`));

@@ -1,6 +1,6 @@
 /**
- * Says how to get a program on this machine. The advice depends on the cause: a distribution whose
- * package is too old has no newer one, so it must not be named again.
+ * Installation hints for missing or outdated programs. If the distribution's package is too old,
+ * the hint must not recommend that package again.
  */
 import { existsSync } from 'node:fs';
 

@@ -18,14 +18,15 @@ function create(name: string, text = ''): string {
 }
 
 describe('Java', () => {
-  const saying = (version: string) => `#!/bin/sh\necho 'openjdk version "${version}"' >&2\n`;
+  const stubWithVersion = (version: string) =>
+    `#!/bin/sh\necho 'openjdk version "${version}"' >&2\n`;
   const stub = create(
     'apple/java',
     '#!/bin/sh\necho Unable to locate a Java Runtime. >&2\nexit 1\n',
   );
-  const java8 = create('eight/bin/java', saying('1.8.0_402'));
-  const java25 = create('opt/openjdk/bin/java', saying('25.0.1'));
-  const java17 = create('opt/openjdk@17/bin/java', saying('17.0.15'));
+  const java8 = create('eight/bin/java', stubWithVersion('1.8.0_402'));
+  const java25 = create('opt/openjdk/bin/java', stubWithVersion('25.0.1'));
+  const java17 = create('opt/openjdk@17/bin/java', stubWithVersion('17.0.15'));
   const roots = [join(base, 'opt')];
 
   test('is found off the PATH, behind one that fails or has another version', async () => {

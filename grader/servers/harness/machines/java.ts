@@ -61,7 +61,7 @@ export async function findJava(
   );
 }
 
-/** The names in a folder, sorted; none if it is no folder. */
+/** The names in a folder, sorted; empty if it is not a folder. */
 export const entriesOf = (folder: string) =>
   statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder).sort() : [];
 

@@ -24,10 +24,10 @@ import {
 import { inMountNamespace } from './mount-namespace.ts';
 import {
   checkLinks,
-  type LinkCheck,
   type PathScope,
   resolveArgumentPaths,
   resolveInScope,
+  type SymlinkCheck,
 } from './path-scope.ts';
 import { allocatePorts } from './ports.ts';
 import { freeze, isAlive, killTree, signal, thaw } from './process-tree.ts';
@@ -278,7 +278,7 @@ class LocalMachine implements Machine {
     rmSync(this.#resolve(path, 'parent'), { recursive: true, force: true });
   }
 
-  #resolve(path: string, mode: LinkCheck = 'file'): string {
+  #resolve(path: string, mode: SymlinkCheck = 'file'): string {
     const full = resolveInScope(this.#scope, path, this.dataDir);
     checkLinks(this.#scope, full, mode);
     return full;

@@ -6,10 +6,10 @@ import { afterAll, expect, test } from 'vitest';
 import { pathArguments } from '../../systems/postgres/binaries.ts';
 import {
   checkLinks,
-  type LinkCheck,
   type PathScope,
   resolveArgumentPaths,
   resolveInScope,
+  type SymlinkCheck,
 } from './path-scope.ts';
 
 const folders = ['/c/n1', '/c/n2', '/c/archive'];
@@ -79,7 +79,7 @@ function createHome(): PathScope {
   return { ...scope, home, folders: [home] };
 }
 
-test.each<[string, LinkCheck]>([
+test.each<[string, SymlinkCheck]>([
   ['data', 'tree'],
   ['in/new/file', 'file'],
   ['in', 'tree'],
@@ -92,7 +92,7 @@ test.each<[string, LinkCheck]>([
   expect(() => checkLinks(inside, join(inside.home, path), mode)).not.toThrow();
 });
 
-test.each<[string, LinkCheck, string]>([
+test.each<[string, SymlinkCheck, string]>([
   ['deep', 'tree', 'outside'],
   ['deep/out', 'file', 'outside'],
   ['deep/out/file', 'file', 'outside/file'],

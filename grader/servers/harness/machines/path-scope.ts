@@ -53,10 +53,10 @@ const isInside = (path: string, folders: readonly string[]) =>
  * The symlinks that an operation follows: those in the path of its `parent` folder, also the `file`
  * itself, or also all in the `tree` below it.
  */
-export type LinkCheck = 'parent' | 'file' | 'tree';
+export type SymlinkCheck = 'parent' | 'file' | 'tree';
 
 /** Checks that no symlink leads an operation out of the cluster. @throws {ServerError} */
-export function checkLinks({ folders }: PathScope, path: string, mode: LinkCheck): void {
+export function checkLinks({ folders }: PathScope, path: string, mode: SymlinkCheck): void {
   const real = folders.map((folder) => realpathSync(folder));
   const check = (link: string) => {
     const target = realPathOf(link);

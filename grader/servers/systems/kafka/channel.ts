@@ -6,9 +6,9 @@ import type { API, Client } from 'kafka-ts';
 import type { Address } from '../../harness/machines/machine.ts';
 import { KafkaError } from './api.ts';
 
-type Kind = keyof typeof API;
-type Body<K extends Kind> = Parameters<(typeof API)[K]['request']>[1];
-type Response<K extends Kind> = Awaited<ReturnType<(typeof API)[K]['response']>>;
+type ApiKey = keyof typeof API;
+type Body<K extends ApiKey> = Parameters<(typeof API)[K]['request']>[1];
+type Response<K extends ApiKey> = Awaited<ReturnType<(typeof API)[K]['response']>>;
 type Connection = ReturnType<Client['createCluster']>;
 
 const CONNECT_WITHIN_MS = 5000;
@@ -41,7 +41,7 @@ export class BrokerChannel {
   }
 
   /** @throws {KafkaError} */
-  async send<K extends Kind>(kind: K, body: Body<K>): Promise<Response<K>> {
+  async send<K extends ApiKey>(kind: K, body: Body<K>): Promise<Response<K>> {
     const { API, KafkaTSApiError, createKafkaClient } = await loadLibrary();
     const connection =
       this.#idle.pop() ??

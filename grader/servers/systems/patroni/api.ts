@@ -45,7 +45,8 @@ export interface PatroniNode
     | 'logTail'
   > {
   /**
-   * A request to this node's REST API, such as `rest('GET', '/cluster')`. No status is an error.
+   * A request to this node's REST API, such as `rest('GET', '/cluster')`. An HTTP error status does
+   * not throw.
    * @throws {ServerError} when Patroni is down, or does not answer in time
    */
   rest(method: RestMethod, path: string, options?: RestOptions): Promise<RestResponse>;

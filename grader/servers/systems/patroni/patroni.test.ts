@@ -1,4 +1,4 @@
-/** What the lab does not show: bad requests, passwords, and faults on both process trees. */
+/** Tests what the lab does not cover: bad requests, passwords, and faults on both process trees. */
 import { expect, onTestFinished, test } from 'vitest';
 import { openBackend } from '../../backend.ts';
 import type { Backend } from '../../harness/machines/machine.ts';

@@ -14,7 +14,7 @@ import { sendRequest } from './rest.ts';
 const START_WITHIN_MS = 90_000;
 const STARTS_MAX = 4;
 const STATUS_WITHIN_MS = 5000;
-/** The live table waits little longer for a whole row. */
+/** Slightly below the timeout for a whole row of the live status table. */
 const TABLE_WITHIN_MS = 600;
 
 /** The flags of `GET /patroni` that the live table shows. */

@@ -3,9 +3,9 @@ import { hostSubmission, remoteCluster, remoteNode } from '../../harness/drill/r
 import * as api from './api.ts';
 import type { PgServers } from './cluster.ts';
 
-type Facts = ReturnType<PgServers['facts']>;
+type ClusterMetadata = ReturnType<PgServers['facts']>;
 
-function nodeOf({ conninfo, ...known }: Facts['nodes'][number]): api.PgNode {
+function nodeOf({ conninfo, ...known }: ClusterMetadata['nodes'][number]): api.PgNode {
   return remoteNode<api.PgNode>({
     ...known,
     conninfo(peer) {
@@ -19,7 +19,7 @@ function nodeOf({ conninfo, ...known }: Facts['nodes'][number]): api.PgNode {
   });
 }
 
-hostSubmission<Facts>({
+hostSubmission<ClusterMetadata>({
   api,
   ClientError: api.SqlError,
   createCluster({ nodes, archiveDir }, machine): api.PgCluster | api.PgMachine {

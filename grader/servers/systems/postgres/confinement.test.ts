@@ -18,7 +18,7 @@ writeFileSync(canary, 'canary');
 for (const path of [outside, canary]) chownToServerUser(path);
 afterAll(() => rmSync(outside, { recursive: true }));
 
-/** Starts two nodes, if the backend works here. `ask` sends a request as a runbook would. */
+/** Starts two nodes, if the backend works here. `request` sends a request as a runbook would. */
 async function startCluster(kind: BackendKind) {
   const backend = await openBackend('postgres', kind).catch((error: Error) => {
     console.warn(`skipped, no ${kind} servers: ${error.message}`);
@@ -26,7 +26,7 @@ async function startCluster(kind: BackendKind) {
   });
   const cluster = backend && (await PgServers.create(backend, { nodes: 2, archive: true }));
   afterAll(() => cluster?.destroy());
-  const ask = async (op: string, ...args: readonly unknown[]) => {
+  const request = async (op: string, ...args: readonly unknown[]) => {
     const reply = await new RequestHandler(cluster as PgServers).perform({
       node: 'n2',
       op,
@@ -35,11 +35,16 @@ async function startCluster(kind: BackendKind) {
     if (!reply.ok) throw new Error(reply.fault.message);
     return reply.value as { exitCode: number; output: string };
   };
-  return { cluster: cluster as PgServers, ask, isAvailable: cluster !== undefined, backend };
+  return {
+    cluster: cluster as PgServers,
+    request,
+    isAvailable: cluster !== undefined,
+    backend,
+  };
 }
 
 for (const kind of ['local', 'containers'] as const) {
-  const { cluster, ask, isAvailable, backend } = await startCluster(kind);
+  const { cluster, request, isAvailable, backend } = await startCluster(kind);
   const testOnBackend = test.skipIf(!isAvailable);
 
   testOnBackend.each([
@@ -59,7 +64,7 @@ for (const kind of ['local', 'containers'] as const) {
     ['readFile', canary],
     ['list', outside],
   ])(`${kind}: %s %s … outside of the cluster is refused`, async (op, ...args) => {
-    await expect(ask(op, ...args)).rejects.toThrow('is not a file of this cluster');
+    await expect(request(op, ...args)).rejects.toThrow('is not a file of this cluster');
     expect(readFileSync(canary, 'utf8')).toBe('canary');
     expect(existsSync(join(outside, 'new'))).toBe(false);
   });
@@ -67,18 +72,21 @@ for (const kind of ['local', 'containers'] as const) {
   testOnBackend(`${kind}: files of the cluster are accessible`, async () => {
     const folder = `${cluster.archiveDir}/kept`;
     const done = { exitCode: 0, output: '' };
-    expect(await ask('run', 'mkdir', folder)).toEqual(done);
-    expect(await ask('run', 'cp', 'data/PG_VERSION', folder)).toEqual(done);
-    const { output } = await ask('run', 'cat', `${folder}/PG_VERSION`);
+    expect(await request('run', 'mkdir', folder)).toEqual(done);
+    expect(await request('run', 'cp', 'data/PG_VERSION', folder)).toEqual(done);
+    const { output } = await request('run', 'cat', `${folder}/PG_VERSION`);
     expect(output.trim()).toBe(backend?.version.split('.')[0]);
-    expect(await ask('run', 'rm', '-r', folder)).toEqual(done);
+    expect(await request('run', 'rm', '-r', folder)).toEqual(done);
   });
 
   testOnBackend(`${kind}: tools connect to their own node, and need no password`, async () => {
     const query = ['-XAtc', "SELECT current_setting('cluster_name')"];
-    expect(await ask('run', 'psql', ...query)).toEqual({ exitCode: 0, output: 'n2\n' });
+    expect(await request('run', 'psql', ...query)).toEqual({ exitCode: 0, output: 'n2\n' });
     const n1 = cluster.node('n2').conninfo('n1');
-    expect(await ask('run', 'psql', '-d', n1, ...query)).toEqual({ exitCode: 0, output: 'n1\n' });
+    expect(await request('run', 'psql', '-d', n1, ...query)).toEqual({
+      exitCode: 0,
+      output: 'n1\n',
+    });
   });
 
   testOnBackend(`${kind}: a login needs the password`, async () => {
@@ -89,7 +97,7 @@ for (const kind of ['local', 'containers'] as const) {
   });
 }
 
-const { cluster, ask, isAvailable } = await startCluster('local');
+const { cluster, request, isAvailable } = await startCluster('local');
 const testLocally = test.skipIf(!isAvailable);
 
 testLocally('a link that leads out is not followed, and can be removed', async () => {
@@ -100,17 +108,17 @@ testLocally('a link that leads out is not followed, and can be removed', async (
     ['rm', '-rf', 'data/link/canary'],
     ['chmod', '-R', '700', 'data'],
   ]) {
-    await expect(ask('run', program, ...args)).rejects.toThrow('leads out of this cluster');
+    await expect(request('run', program, ...args)).rejects.toThrow('leads out of this cluster');
   }
-  await expect(ask('writeFile', 'link/canary', 'mine')).rejects.toThrow('leads out');
+  await expect(request('writeFile', 'link/canary', 'mine')).rejects.toThrow('leads out');
   expect(readFileSync(canary, 'utf8')).toBe('canary');
-  expect(await ask('run', 'rm', 'data/link')).toEqual({ exitCode: 0, output: '' });
+  expect(await request('run', 'rm', 'data/link')).toEqual({ exitCode: 0, output: '' });
   expect(existsSync(link)).toBe(false);
   expect(existsSync(canary)).toBe(true);
 });
 
 testLocally('pg_ctl kill reaches only processes of the node', async () => {
-  await expect(ask('run', 'pg_ctl', 'kill', 'TERM', `${process.pid}`)).rejects.toThrow(
+  await expect(request('run', 'pg_ctl', 'kill', 'TERM', `${process.pid}`)).rejects.toThrow(
     `${process.pid} is no process of n2`,
   );
 });
@@ -122,7 +130,7 @@ test.skipIf(!isAvailable || !supportsMountNamespaces())(
     const into = join(outside, 'new');
     await expect(n1.sql(`COPY (SELECT 1) TO '${into}'`)).rejects.toThrow('Read-only file system');
     await expect(n1.sql(`COPY (SELECT 1) TO PROGRAM 'rm ${canary}'`)).rejects.toThrow('failed');
-    const { output } = await ask('run', 'psql', '-c', `\\! rm ${canary}`);
+    const { output } = await request('run', 'psql', '-c', `\\! rm ${canary}`);
     expect(output).toContain('Read-only file system');
     expect(readFileSync(canary, 'utf8')).toBe('canary');
     await n1.sql(`COPY (SELECT 1) TO '${join(n1.dataDir, '..', 'inside')}'`);

@@ -1,4 +1,4 @@
-/** Jute, ZooKeeper's encoding: big-endian integers, and strings that follow their length. */
+/** Jute, ZooKeeper's encoding: big-endian integers, and length-prefixed strings. */
 
 /** A number has 32 bits, and a bigint 64. */
 export type Field = number | bigint | boolean | string | Buffer;

@@ -16,8 +16,8 @@ const CONNECT_TRIES = 100;
 const CONNECT_EVERY_MS = 50;
 
 /**
- * In an election, the server with the larger id calls back at the address in the other's greeting,
- * which would bypass the proxy. The older form of the greeting is only the id.
+ * In an election, the server with the larger id calls back at the address in the other's initial
+ * message, which would bypass the proxy. The older form of that message is only the id.
  */
 export function withoutCallbackAddress(bytes: Buffer): Buffer {
   if (bytes.length < GREETING_HEADER_BYTES || bytes.readBigInt64BE() !== GREETING_VERSION)
@@ -60,7 +60,8 @@ export class PeerRoutes {
     const own = otherAddresses as PeerAddresses;
     const hasProxies = links.address(CLIENTS, to).port !== address.port;
     if (from === to || !hasProxies) return own;
-    // A connection whose greeting waits behind a cut would block the election port for everybody.
+    // A connection whose initial message is held by a cut would block the election port for
+    // everybody.
     const isOpen = () => !links.isCut(from, to) && [undefined, from, to].includes(this.hub);
     const route = { from, to, isOpen };
     return {

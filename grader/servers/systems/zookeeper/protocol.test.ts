@@ -1,4 +1,4 @@
-/** The bytes on ZooKeeper's connections. These tests need no server. */
+/** Tests of ZooKeeper's wire format. They need no server. */
 import { expect, test } from 'vitest';
 import { encodeFrame, splitFrames } from './jute.ts';
 import { withoutCallbackAddress } from './peers.ts';

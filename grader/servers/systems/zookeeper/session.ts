@@ -187,7 +187,10 @@ export class ZooKeeperSession implements Session {
     await closing.finally(() => this.disconnect());
   }
 
-  /** Ends the session through another server, as its timeout would. Its own may not learn of it. */
+  /**
+   * Ends the session through another server, as its timeout would. Its own server may not learn of
+   * it.
+   */
   async expireAt({ name, address }: Pick<SessionOptions, 'name' | 'address'>): Promise<void> {
     await (await ZooKeeperSession.open({ name, address }, this.#credentials)).close();
   }

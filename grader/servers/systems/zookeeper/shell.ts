@@ -1,6 +1,7 @@
 /**
  * The commands of `lab shell` for znodes. They share one session for each server. zkCli would open
- * a new one each time, so it could neither keep an ephemeral znode nor read behind a cut.
+ * a new one each time, so it could neither keep an ephemeral znode nor read from a partitioned
+ * server.
  */
 import { ServerError } from '../../common.ts';
 import type { ShellCommand, ShellSpec } from '../../system.ts';

@@ -1,4 +1,7 @@
-/** The template of ZooKeeper is an archive of the classes that a server loads, for a quick start. */
+/**
+ * The local ZooKeeper backend. It caches a class data sharing archive (its template), so that
+ * servers start quickly.
+ */
 import { renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { localBackend } from '../../harness/machines/local.ts';

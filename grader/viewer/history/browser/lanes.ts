@@ -39,9 +39,9 @@ export function drawLanes(timeline: Timeline, onSelect: (operation: number) => v
   const ordered = new Set(timeline.order?.steps.map(({ operation }) => operation));
   const boxes = timeline.operations.map(({ outcome, role = '', text }, i) => {
     const { left, right, row, label } = layout.boxes[i]!;
-    const isBeyond = timeline.order?.type === 'longest' && !ordered.has(i);
+    const isOutsideOrder = timeline.order?.type === 'longest' && !ordered.has(i);
     const box = appendSvg(svg, 'g', {
-      class: `operation ${outcome} ${role} ${isBeyond ? 'beyond' : ''}`,
+      class: `operation ${outcome} ${role} ${isOutsideOrder ? 'beyond' : ''}`,
     });
     appendSvg(box, 'title', {}, text);
     appendSvg(box, 'rect', { x: left, y: topOf(row), width: right - left, height: BOX_PX, rx: 4 });
@@ -90,7 +90,7 @@ function drawOrder(svg: Element, { operations }: Timeline, { steps }: PageOrder,
     if (x > right) appendSvg(group, 'line', { class: 'late', x1: right, x2: x, y1: y, y2: y });
     appendSvg(group, 'circle', { cx: x, cy: y, r: 3 });
     // The line breaks where operations are left out.
-    return `${steps[i - 1]?.place === steps[i]!.place - 1 ? 'L' : 'M'}${x} ${y}`;
+    return `${steps[i - 1]?.position === steps[i]!.position - 1 ? 'L' : 'M'}${x} ${y}`;
   });
   appendSvg(group, 'path', { d: moves.join('') });
 }

@@ -80,7 +80,7 @@ export function detailsOf({ operations, order }: Timeline, index: number): HTMLE
     outcome: OUTCOMES[outcome],
     called,
     returned,
-    'in the order': order && (step ? `${step.place} of ${order.length}` : 'not in it'),
+    'in the order': order && (step ? `${step.position} of ${order.length}` : 'not in it'),
     'state before': step?.stateBefore,
     'state after': step?.stateAfter,
   };

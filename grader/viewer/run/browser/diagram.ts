@@ -209,12 +209,12 @@ export class Diagram {
   }
 
   #drawOperation(
-    { lane, from, to, isOpen, slot, part }: ClientOperation,
+    { lane, from, to, isOpen, slot, highlight }: ClientOperation,
     y: (row: number) => number,
   ): void {
     const x = this.#x(lane) + BAND_PX / 2 + 2 + 6 * slot;
     const height = Math.max(4, y(to) - y(from));
-    const classes = ['operation', part, isOpen ? 'open' : ''].join(' ');
+    const classes = ['operation', highlight, isOpen ? 'open' : ''].join(' ');
     appendSvg(this.#svg, 'rect', { class: classes, x, y: y(from), width: 5, height, rx: 2.5 });
   }
 
@@ -264,18 +264,23 @@ export class Diagram {
   }
 
   #drawArrow(arrow: Arrow, y: (row: number) => number): void {
-    const { fromLane, toLane, fate, send, end, isReply } = arrow;
+    const { fromLane, toLane, delivery, send, end, isReply } = arrow;
     const { selected, past } = this.#state as DiagramState;
     const isSelected = send === selected || end === selected;
     const isDim = past !== undefined && !isSelected && (past[send] !== 1 || past[end] !== 1);
     const [x1, y1, x2, y2] = [this.#x(fromLane), y(arrow.from), this.#x(toLane), y(arrow.to)];
-    const share = fate === 'lost' ? 0.6 : 1;
+    const share = delivery === 'lost' ? 0.6 : 1;
     const [xe, ye] = [x1 + (x2 - x1) * share, y1 + (y2 - y1) * share];
-    const marks = [fate, isReply ? 'reply' : '', isSelected ? 'chosen' : '', isDim ? 'dim' : ''];
-    const marker: Attributes = fate === 'lost' ? {} : { 'marker-end': 'url(#head)' };
+    const marks = [
+      delivery,
+      isReply ? 'reply' : '',
+      isSelected ? 'chosen' : '',
+      isDim ? 'dim' : '',
+    ];
+    const marker: Attributes = delivery === 'lost' ? {} : { 'marker-end': 'url(#head)' };
     const line = { x1, y1, x2: xe, y2: ye, ...marker };
     appendSvg(this.#svg, 'line', { class: `arrow ${marks.join(' ')}`, ...line });
-    if (fate !== 'lost') return;
+    if (delivery !== 'lost') return;
     const d = `M${xe - 4} ${ye - 4}l8 8m0 -8l-8 8`;
     appendSvg(this.#svg, 'path', { class: `cross ${isDim ? 'dim' : ''}`, d });
   }

@@ -1,4 +1,4 @@
-/** What the reader has chosen to see of a run, and the layout of the diagram that follows from it. */
+/** The filters of a run's view, and the diagram layout that they produce. */
 import { eventWithNumber } from '../event-numbers.ts';
 import {
   type Arrow,

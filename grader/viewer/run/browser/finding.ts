@@ -15,11 +15,11 @@ export function findingView(data: RunPageData, goTo: (event: number) => void): H
     card.append(createElement('h2', '', label), createElement('div', 'value', ...value));
   if (finding === undefined) card.append(createElement('p', '', 'No rule was broken in this run.'));
   else {
-    const { rule, evidence, lookAt, closeUp, story, core } = finding;
+    const { rule, evidence, lookAt, pictureBlocks, story, core } = finding;
     card.append(createElement('p', 'rule', ...ruleView(rule)));
     entry('Evidence', evidence);
     if (core.length > 0) card.append(coreChart(core, goTo));
-    for (const block of closeUp) {
+    for (const block of pictureBlocks) {
       if (block.kind === 'drawing') card.append(drawingView(block.text));
       else entry(block.title, timelineList(block.entries));
     }

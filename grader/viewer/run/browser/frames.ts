@@ -1,4 +1,4 @@
-/** Puts the stored frames of a state picture together again. */
+/** Rebuilds a state picture from its stored, deduplicated frames. */
 import type { Shape } from '../../../trace/state-picture.ts';
 import type { PageFrames } from '../data.ts';
 

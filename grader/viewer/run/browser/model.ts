@@ -91,7 +91,7 @@ export interface Arrow {
   readonly to: number;
   readonly fromLane: number;
   readonly toLane: number;
-  readonly fate: ArrowKind;
+  readonly delivery: ArrowKind;
   readonly isReply: boolean;
   /** Indices of the events. */
   readonly send: number;
@@ -111,11 +111,11 @@ export function arrowsOf(run: RunModel, rows: Rows): Arrow[] {
     delivered.add(messageId);
     const { lane: fromLane, atMs: sentAt = 0, wire } = run.events[send] ?? {};
     if (!rows.has(send) || !rows.has(i) || fromLane === undefined || lane === undefined) continue;
-    const fate =
+    const delivery =
       kind === 'drop' ? 'lost' : isCopy ? 'copy' : atMs - sentAt > LATE_MS ? 'late' : 'delivered';
     const isReply = wire?.kind === 'reply';
     const [from, to] = [rows.at(send), rows.at(i)];
-    arrows.push({ from, to, fromLane, toLane: lane, fate, isReply, send, end: i });
+    arrows.push({ from, to, fromLane, toLane: lane, delivery, isReply, send, end: i });
   }
   return arrows;
 }
@@ -234,7 +234,7 @@ export interface ClientOperation {
   readonly isOpen: boolean;
   /** The column within the lane, which keeps concurrent operations from overlapping. */
   readonly slot: number;
-  readonly part: 'core' | 'culprit' | 'none';
+  readonly highlight: 'core' | 'culprit' | 'none';
   readonly call: number;
 }
 
@@ -246,11 +246,11 @@ export function operationsOf(run: RunModel, rows: Rows): ClientOperation[] {
     const slot = slots.get(call) ?? 0;
     const lane = run.events[call]?.lane as number;
     const isCulprit = run.core.get(call);
-    const part = isCulprit === undefined ? 'none' : isCulprit ? 'culprit' : 'core';
+    const highlight = isCulprit === undefined ? 'none' : isCulprit ? 'culprit' : 'core';
     const from = rows.at(call);
     const to = end === undefined ? rows.length - 1 : rows.at(end);
     if (rows.has(call))
-      operations.push({ lane, from, to, isOpen: end === undefined, slot, part, call });
+      operations.push({ lane, from, to, isOpen: end === undefined, slot, highlight, call });
   };
   for (const [i, { kind, lane, operationId }] of run.events.entries()) {
     if (lane === undefined) continue;

@@ -172,7 +172,7 @@ class RunView {
 
   #drawSelection(): void {
     const [run, selected] = [this.#run, this.#selected];
-    const past = this.#filters.dimsUnrelated ? run.pastOf(selected) : undefined;
+    const past = this.#filters.dimsUnrelated ? run.causalPastOf(selected) : undefined;
     this.#picture.show(pictureAt(run.data.frames, run.lastChangeOf(selected)));
     this.#diagram.show({ ...this.#layout, past, selected });
     this.#minimap.showViewport(this.#diagram.visibleRows);

@@ -23,7 +23,9 @@ const eventAt = (kind: string, atMs: number) =>
   run.events.findIndex((event) => event.kind === kind && event.atMs === atMs);
 
 test('arrows show the fate of their messages', () => {
-  const fates = arrowsOf(run, rows).map(({ fate, isReply }) => (isReply ? `${fate} reply` : fate));
+  const fates = arrowsOf(run, rows).map(({ delivery, isReply }) =>
+    isReply ? `${delivery} reply` : delivery,
+  );
   expect(fates).toEqual(['delivered', 'delivered reply', 'copy reply', 'lost', 'late']);
 });
 
@@ -42,7 +44,7 @@ test('bands show roles with their terms, crashes, pauses, cuts and clocks', () =
 });
 
 test('operations of the illegal core are marked, the culprit most', () => {
-  expect(operationsOf(run, rows).map(({ part, isOpen }) => [part, isOpen])).toEqual([
+  expect(operationsOf(run, rows).map(({ highlight, isOpen }) => [highlight, isOpen])).toEqual([
     ['core', false],
     ['culprit', false],
   ]);
@@ -67,7 +69,7 @@ test('the state after an event marks the fields that it changed', () => {
 });
 
 test('the past of an event is all that happened before it', () => {
-  const past = run.pastOf(eventAt('deliver', 5));
+  const past = run.causalPastOf(eventAt('deliver', 5));
   const has = (kind: string, atMs: number) => past[eventAt(kind, atMs)] === 1;
   expect([has('call', 2), has('send', 3), has('state', 1)]).toEqual([true, true, true]);
   expect([has('send', 5), has('crash', 13)]).toEqual([false, false]);

@@ -21,7 +21,10 @@ export class RunModel {
   /** Indices of the events that carry the same message or the same operation. */
   readonly #messages = new Map<number, number[]>();
   readonly #operations = new Map<number, number[]>();
-  /** Maps each event of the illegal core to whether its operation is the culprit. */
+  /**
+   * Maps each event of the core (the operations that cannot all be legal) to whether its operation
+   * is the culprit.
+   */
   readonly core = new Map<number, boolean>();
 
   constructor(data: RunPageData) {
@@ -88,7 +91,7 @@ export class RunModel {
    * past of each message that it received, and so on. A cluster-wide event counts for every node,
    * and has the past of the last node event before it.
    */
-  pastOf(i: number): Uint8Array {
+  causalPastOf(i: number): Uint8Array {
     const isPast = new Uint8Array(this.events.length);
     const reachedLanes = new Set<number>();
     const sends = new Set<number>();

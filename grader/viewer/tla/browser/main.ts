@@ -5,24 +5,24 @@
 import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import { readEmbedded } from '../../shared/browser/embedded.ts';
 import type { TlaPageData } from '../data.ts';
+import { type BehaviourCursor, nextIndex, takeStep } from './behaviour-cursor.ts';
 import { CheckerClient, type ReplyTo } from './checker.ts';
 import { behaviourView, sourceView, stateView, successorsView, watchesView } from './views.ts';
-import { nextIndex, takeStep, type Walk } from './walk.ts';
 
 const data = await readEmbedded<TlaPageData>('data');
 const { model } = data;
 const checker = new CheckerClient(model, await readEmbedded<string>('worker'));
-const counterexample: Walk = {
+const counterexample: BehaviourCursor = {
   steps: data.steps,
   loopsTo: data.loopsTo,
   selected: data.steps.length - 1,
 };
 
-let walk = counterexample;
+let cursor = counterexample;
 /** Only successors that satisfy this TLA+ expression are listed. */
 let condition = '';
 const watches = new Map<string, ReplyTo<'values'> | undefined>();
-const viewState = () => ({ model, walk, watches });
+const viewState = () => ({ model, cursor, watches });
 
 const behaviour = createElement('div');
 const behaviourTitle = createElement('h2');
@@ -31,20 +31,20 @@ const successorsTitle = createElement('h2');
 const watched = createElement('div');
 const state = createElement('div', 'state');
 const count = createElement('span', 'count');
-const back = linkButton('← Back', () => selectState(walk.selected - 1));
-const forward = linkButton('Forward →', () => selectState(nextIndex(walk)));
+const back = linkButton('← Back', () => selectState(cursor.selected - 1));
+const forward = linkButton('Forward →', () => selectState(nextIndex(cursor)));
 const reset = linkButton(
   counterexample.steps.length > 0 ? 'Return to the counterexample' : 'Start again',
-  () => showWalk(counterexample),
+  () => showBehaviour(counterexample),
 );
 
 function selectState(selected: number): void {
-  if (selected >= -1 && selected < walk.steps.length) showWalk({ ...walk, selected });
+  if (selected >= -1 && selected < cursor.steps.length) showBehaviour({ ...cursor, selected });
 }
 
-function showWalk(next: Walk): void {
-  const hasNewSteps = next.steps !== walk.steps;
-  walk = next;
+function showBehaviour(next: BehaviourCursor): void {
+  const hasNewSteps = next.steps !== cursor.steps;
+  cursor = next;
   void findSuccessors();
   if (hasNewSteps) {
     for (const expression of watches.keys()) void evaluate(expression);
@@ -54,7 +54,7 @@ function showWalk(next: Walk): void {
 }
 
 function drawBehaviour(): void {
-  const isCounterexample = walk.steps === counterexample.steps;
+  const isCounterexample = cursor.steps === counterexample.steps;
   behaviourTitle.textContent =
     isCounterexample && counterexample.steps.length > 0 ? 'The counterexample' : 'Your behaviour';
   reset.hidden = isCounterexample;
@@ -63,12 +63,12 @@ function drawBehaviour(): void {
 }
 
 function drawSelection(): void {
-  const { selected, steps } = walk;
+  const { selected, steps } = cursor;
   for (const [i, card] of behaviour.querySelectorAll('.card').entries())
     card.setAttribute('aria-current', i === selected ? 'step' : 'false');
   count.textContent = selected < 0 ? '' : `state ${selected + 1} of ${steps.length}`;
   back.disabled = selected < 0;
-  forward.disabled = nextIndex(walk) === selected;
+  forward.disabled = nextIndex(cursor) === selected;
   state.replaceChildren(...stateView(viewState()));
   const remove = (expression: string) => {
     watches.delete(expression);
@@ -78,12 +78,12 @@ function drawSelection(): void {
 }
 
 async function findSuccessors(): Promise<void> {
-  const level = walk.selected + 1;
+  const level = cursor.selected + 1;
   const waiting = createElement('p', 'soft', '…');
   successorsTitle.textContent =
     level === 0 ? 'Initial states' : `Possible steps from state ${level}`;
   successors.replaceChildren(waiting);
-  const from = walk.steps[walk.selected]?.values;
+  const from = cursor.steps[cursor.selected]?.values;
   const reply = await checker.request(
     { kind: 'successors', from, level, condition },
     () => waiting.isConnected,
@@ -92,17 +92,17 @@ async function findSuccessors(): Promise<void> {
   successors.replaceChildren(
     ...successorsView(viewState(), reply, {
       isFiltered: condition !== '',
-      take: (successor) => showWalk(takeStep(walk, successor)),
+      take: (successor) => showBehaviour(takeStep(cursor, successor)),
     }),
   );
 }
 
 async function evaluate(expression: string): Promise<void> {
-  const { steps, loopsTo } = walk;
+  const { steps, loopsTo } = cursor;
   watches.set(expression, undefined);
   const reply = await checker.request(
     { kind: 'values', expression, states: steps.map(({ values }) => values), loopsTo },
-    () => walk.steps === steps && watches.has(expression),
+    () => cursor.steps === steps && watches.has(expression),
   );
   if (reply === undefined) return;
   watches.set(expression, reply);
@@ -162,12 +162,12 @@ addEventListener('keydown', (event) => {
   if (event.target instanceof HTMLInputElement || event.altKey || event.ctrlKey || event.metaKey)
     return;
   const targets: Record<string, number> = {
-    ArrowLeft: walk.selected - 1,
-    ArrowUp: walk.selected - 1,
-    ArrowRight: nextIndex(walk),
-    ArrowDown: nextIndex(walk),
+    ArrowLeft: cursor.selected - 1,
+    ArrowUp: cursor.selected - 1,
+    ArrowRight: nextIndex(cursor),
+    ArrowDown: nextIndex(cursor),
     Home: 0,
-    End: walk.steps.length - 1,
+    End: cursor.steps.length - 1,
   };
   const target = targets[event.key];
   if (target !== undefined) selectState(target);
@@ -231,4 +231,4 @@ document.body.append(
   ),
 );
 drawBehaviour();
-showWalk(counterexample);
+showBehaviour(counterexample);

@@ -8,18 +8,18 @@ import { formatUntruncated } from '../../../tla/values/format.ts';
 import { deserializeValue } from '../../../tla/values/serialize.ts';
 import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import type { Evaluation, PageModel, PageStep, SourceLine } from '../data.ts';
+import { type BehaviourCursor, isSameState, isTaken } from './behaviour-cursor.ts';
 import type { ReplyTo } from './checker.ts';
-import { isSameState, isTaken, type Walk } from './walk.ts';
 
 /**
- * The values of each watched expression in all states of the walk; undefined while they are
+ * The values of each watched expression in all states of the behaviour; undefined while they are
  * computed.
  */
 export type Watches = ReadonlyMap<string, ReplyTo<'values'> | undefined>;
 
 export interface ViewState {
   readonly model: PageModel;
-  readonly walk: Walk;
+  readonly cursor: BehaviourCursor;
   readonly watches: Watches;
 }
 
@@ -41,15 +41,17 @@ function card(
   step: PageStep,
   context: { before: PageStep | undefined; tags: readonly string[] },
 ): HTMLButtonElement {
-  const { action, broken, bound } = step;
+  const { action, violatedProperty, failedConstraint } = step;
   const { before, tags } = context;
   const head = createElement(
     'span',
     'head',
     createElement('strong', '', action?.text ?? (before ? 'a step' : 'begins')),
   );
-  if (broken !== undefined) head.append(createElement('span', 'tag bad', `violates ${broken}`));
-  if (bound !== undefined) head.append(createElement('span', 'tag', `outside ${bound}`));
+  if (violatedProperty !== undefined)
+    head.append(createElement('span', 'tag bad', `violates ${violatedProperty}`));
+  if (failedConstraint !== undefined)
+    head.append(createElement('span', 'tag', `outside ${failedConstraint}`));
   head.append(...tags.map((tag) => createElement('span', 'tag', tag)));
   if (action !== undefined)
     head.append(createElement('span', 'where', `${action.at.file}:${action.at.line}`));
@@ -64,10 +66,10 @@ function card(
 }
 
 export function behaviourView(
-  { model, walk, watches }: ViewState,
+  { model, cursor, watches }: ViewState,
   choose: (index: number) => void,
 ): Node[] {
-  const { steps, loopsTo } = walk;
+  const { steps, loopsTo } = cursor;
   if (steps.length === 0) return [mutedText('Choose an initial state to begin.')];
   const items = steps.map((step, i) => {
     const button = card(model, step, {
@@ -92,35 +94,36 @@ export function behaviourView(
 }
 
 export function successorsView(
-  { model, walk }: ViewState,
+  { model, cursor }: ViewState,
   reply: ReplyTo<'successors'>,
   options: { readonly isFiltered: boolean; readonly take: (successor: PageStep) => void },
 ): Node[] {
   if (reply.kind === 'problem') return [problem(reply.text)];
-  const { successors, errors, impossible, isCut } = reply;
+  const { successors, errors, disabledActions, isTruncated } = reply;
   const parts: Node[] = errors.map(problem);
   for (const successor of successors) {
-    const earlierIndex = walk.steps.findIndex(
-      (step, i) => i < walk.selected && isSameState(step, successor),
+    const earlierIndex = cursor.steps.findIndex(
+      (step, i) => i < cursor.selected && isSameState(step, successor),
     );
     const tags = [
-      ...(isTaken(walk, successor) ? ['taken'] : []),
+      ...(isTaken(cursor, successor) ? ['taken'] : []),
       ...(earlierIndex < 0 ? [] : [`as in state ${earlierIndex + 1}`]),
     ];
-    const button = card(model, successor, { before: walk.steps[walk.selected], tags });
+    const button = card(model, successor, { before: cursor.steps[cursor.selected], tags });
     button.addEventListener('click', () => options.take(successor));
     parts.push(button);
   }
   if (parts.length === 0)
     parts.push(mutedText(options.isFiltered ? 'None meets the condition.' : 'There is none.'));
-  if (isCut)
+  if (isTruncated)
     parts.unshift(mutedText(`These are the first ${successors.length}. A condition finds others.`));
-  if (impossible.length > 0) parts.push(mutedText(`Not possible here: ${impossible.join(', ')}`));
+  if (disabledActions.length > 0)
+    parts.push(mutedText(`Not possible here: ${disabledActions.join(', ')}`));
   return parts;
 }
 
-export function stateView({ model, walk }: ViewState): Node[] {
-  const [before, step] = [walk.steps[walk.selected - 1], walk.steps[walk.selected]];
+export function stateView({ model, cursor }: ViewState): Node[] {
+  const [before, step] = [cursor.steps[cursor.selected - 1], cursor.steps[cursor.selected]];
   if (step === undefined) return [];
   const old = valuesOf(before ?? step).map(formatUntruncated);
   const rows = valuesOf(step)
@@ -135,7 +138,7 @@ export function stateView({ model, walk }: ViewState): Node[] {
     );
   const { action } = step;
   return [
-    createElement('h2', '', `State ${walk.selected + 1}`),
+    createElement('h2', '', `State ${cursor.selected + 1}`),
     createElement('table', '', ...rows),
     ...(action
       ? [createElement('h2', '', `Reached by ${action.text}`), sourceView(model, action.at)]
@@ -148,11 +151,11 @@ function valueIn(reply: ReplyTo<'values'> | undefined, index: number): Evaluatio
 }
 
 export function watchesView(
-  { walk, watches }: ViewState,
+  { cursor, watches }: ViewState,
   remove: (expression: string) => void,
 ): Node[] {
   return [...watches].reverse().map(([expression, reply]) => {
-    const value = valueIn(reply, walk.selected);
+    const value = valueIn(reply, cursor.selected);
     const head = createElement(
       'div',
       'head',

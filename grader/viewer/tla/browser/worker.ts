@@ -50,10 +50,10 @@ function replyTo(request: CheckerRequest, explorer: Explorer): CheckerResponse {
     return {
       ...found,
       kind: 'successors',
-      successors: found.ways.map((successor) => ({
+      successors: found.steps.map((successor) => ({
         ...pageStep(successor),
-        broken: successor.violation?.name,
-        bound: successor.failedConstraint,
+        violatedProperty: successor.violation?.name,
+        failedConstraint: successor.failedConstraint,
       })),
       errors: found.errors.map((error) => explainError(error).join('\n')),
     };

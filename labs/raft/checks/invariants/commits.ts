@@ -20,15 +20,15 @@ class Replication {
   firstOwnIndex: LogIndex = Number.POSITIVE_INFINITY;
   /** The highest index that has reached each follower. */
   readonly delivered = new Map<NodeId, LogIndex>();
-  readonly #taken = new Map<NodeId, LogIndex>();
+  readonly #matchIndex = new Map<NodeId, LogIndex>();
 
-  recordTaken(follower: NodeId, index: LogIndex): void {
-    if (index > (this.#taken.get(follower) ?? 0)) this.#taken.set(follower, index);
+  recordMatch(follower: NodeId, index: LogIndex): void {
+    if (index > (this.#matchIndex.get(follower) ?? 0)) this.#matchIndex.set(follower, index);
   }
 
   /** Whether the leader and the followers that have its log up to `index` are a majority. */
   isOnMajority(index: LogIndex, members: number): boolean {
-    return 2 * ([...this.#taken.values()].filter((end) => end >= index).length + 1) > members;
+    return 2 * ([...this.#matchIndex.values()].filter((end) => end >= index).length + 1) > members;
   }
 }
 
@@ -50,7 +50,7 @@ export function commitsAreSafe(
           replication.firstOwnIndex = Math.min(replication.firstOwnIndex, prevLogIndex + 1 + own);
       }
       const args = confirmedBy(m);
-      if (args !== undefined) terms.get(args.term)?.recordTaken(m.from, lastPositionOf(args).index);
+      if (args !== undefined) terms.get(args.term)?.recordMatch(m.from, lastPositionOf(args).index);
     },
     onDeliver(m) {
       if (!isLeaderMessage(m) || m.method !== 'appendEntries' || m.body.entries.length === 0)
@@ -63,7 +63,7 @@ export function commitsAreSafe(
       if (state?.role !== 'follower') return;
       const replication = terms.get(state.term);
       const delivered = replication?.delivered.get(node) ?? 0;
-      replication?.recordTaken(node, Math.min(delivered, state.lastLogIndex));
+      replication?.recordMatch(node, Math.min(delivered, state.lastLogIndex));
     },
     onEmit(node, name, value, context) {
       if (name !== 'apply' || value.index <= highestApplied) return;

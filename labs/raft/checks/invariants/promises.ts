@@ -11,7 +11,7 @@ import { forgetPromises, type NodePromises, promisesOf } from '../promises.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 
-interface Subject {
+interface CheckedNode {
   readonly node: NodeId;
   readonly state: RaftState;
   readonly promises: NodePromises;
@@ -54,7 +54,7 @@ export function promisesAreKept({ hasDisk }: { hasDisk: boolean }): Invariant<Ra
   };
 }
 
-function expectRecovered({ node, state, promises }: Subject, context: InvariantContext): void {
+function expectRecovered({ node, state, promises }: CheckedNode, context: InvariantContext): void {
   const { term, heldEntry, crashedAtMs = 0 } = promises;
   const since = `it crashed at ${formatSeconds(crashedAtMs)}, and at ${formatSeconds(context.nowMs)}`;
   if (state.term < term.value)
@@ -75,7 +75,7 @@ function expectRecovered({ node, state, promises }: Subject, context: InvariantC
     });
 }
 
-function expectVoteKept({ node, state, promises }: Subject, context: InvariantContext): void {
+function expectVoteKept({ node, state, promises }: CheckedNode, context: InvariantContext): void {
   const { vote, crashedAtMs = -1 } = promises;
   if (vote?.term !== state.term || state.votedFor !== null) return;
   const hasCrashed = crashedAtMs >= vote.atMs;
@@ -91,7 +91,7 @@ function expectVoteKept({ node, state, promises }: Subject, context: InvariantCo
 }
 
 /** A confirmed entry stays through restarts, and a committed one through later terms too. */
-function expectEntryKept({ node, state, promises }: Subject, context: InvariantContext): void {
+function expectEntryKept({ node, state, promises }: CheckedNode, context: InvariantContext): void {
   const { heldEntry, vote } = promises;
   if (heldEntry === undefined || state.lastLogIndex >= heldEntry.index) return;
   // A leader may send an entry before its own log has it.
@@ -107,7 +107,7 @@ function expectEntryKept({ node, state, promises }: Subject, context: InvariantC
 
 /** Terms never decrease along a log, so no old entries may follow those of the current leader. */
 function expectNoStaleSuffix(
-  { node, state, promises }: Subject,
+  { node, state, promises }: CheckedNode,
   sentUpTo: LogIndex,
   context: InvariantContext,
 ): void {

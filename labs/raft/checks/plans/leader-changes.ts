@@ -13,7 +13,7 @@ import type { RaftCluster } from '../types.ts';
 import { raft } from '../workload.ts';
 import { bounce, actions as scenarioActions } from './hunt-actions.ts';
 
-interface Leadership {
+interface LeaderChange {
   /** The only node whose requests arrive. Whether it is elected is for the others to decide. */
   readonly node: NodeId;
   readonly voters: readonly NodeId[];
@@ -27,7 +27,7 @@ interface Leadership {
 
 const leadershipActions = {
   ...scenarioActions,
-  reign(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: Leadership) {
+  reign(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: LeaderChange) {
     const connectedNodes = [node, ...voters];
     restartAll(cluster);
     cluster.partition(connectedNodes);
@@ -53,15 +53,15 @@ const leadershipActions = {
   },
 } satisfies Actions;
 
-type LeadershipStep = StepOf<typeof leadershipActions>;
+type LeaderChangeStep = StepOf<typeof leadershipActions>;
 
 const LEADER_CHANGES = 8;
 const SLOW_TIMERS_MS = 2500;
 
-function drawLeaderChanges(draw: Draw, ids: NodeIds): LeadershipStep[] {
+function drawLeaderChanges(draw: Draw, ids: NodeIds): LeaderChangeStep[] {
   const nodes = Object.values<NodeId>(ids);
   const quorumPeers = Math.floor(nodes.length / 2);
-  const steps: LeadershipStep[] = [];
+  const steps: LeaderChangeStep[] = [];
   if (draw.chance(0.4)) steps.push({ atMs: 0, do: 'snapshots', every: draw.pick([1, 3, 10]) });
   const [crashChance, lateChance] = [draw.pick([0, 0, 0.4, 0.8]), draw.pick([0, 0, 0.5])];
   const leaders: NodeId[] = [];
@@ -90,12 +90,12 @@ function drawLeaderChanges(draw: Draw, ids: NodeIds): LeadershipStep[] {
 }
 
 /** Draws a crash right after the election, or around the burst of commands. */
-function drawCrash(draw: Draw, node: NodeId, startMs: number, burstMs: number): LeadershipStep[] {
+function drawCrash(draw: Draw, node: NodeId, startMs: number, burstMs: number): LeaderChangeStep[] {
   const bounceAt = (atMs: number) => ({ atMs, do: 'bounce', node }) as const;
   const method = 'appendEntries';
   return [
     { atMs: startMs, do: 'slowDisk', node, fsyncMs: draw.pick([1, 30, 60]) },
-    ...draw.pick<LeadershipStep[]>([
+    ...draw.pick<LeaderChangeStep[]>([
       [{ atMs: startMs, do: 'crashAt', node, boundary: 'send', after: draw.int(1, 3), method }],
       [bounceAt(burstMs + draw.int(5, 50))],
       [bounceAt(burstMs - draw.int(20, 80)), bounceAt(burstMs + draw.int(5, 50))],
@@ -140,7 +140,7 @@ export function shortTerms({
   hasCrashes: boolean;
   hasSnapshots: boolean;
 }) {
-  const isWanted = (step: LeadershipStep) =>
+  const isWanted = (step: LeaderChangeStep) =>
     step.do === 'snapshots'
       ? hasSnapshots
       : hasCrashes || step.do === 'reign' || step.do === 'burst';

@@ -1,8 +1,8 @@
 /**
  * A member of the store: Raft as in Figure 2, except for the rules of its elections, which are in
- * `election.ts`. What is on disk elsewhere is in memory here, because members hang and are cut off, but
- * do not lose it. Every 100 ms a leader sends the others what they lack; it acknowledges a report when
- * a majority has it.
+ * `election.ts`. Persistent state is kept in memory, because members may hang or be cut off, but
+ * never restart. Every 100 ms a leader sends the others what they lack; it acknowledges a report
+ * when a majority has it.
  */
 import { RpcError } from 'faultlab/node';
 import type {
@@ -10,9 +10,9 @@ import type {
   Entry,
   LogEnd,
   MemberContext,
+  MemberHandle,
   MemberRpcs,
   RequestVoteArgs,
-  Self,
   Term,
 } from '../contract.ts';
 import { Election } from '../election.ts';
@@ -79,7 +79,7 @@ export class Member {
   }
 
   /** What the rules of the elections get to see of this member. */
-  #self(): Self {
+  #self(): MemberHandle {
     const member = this;
     return {
       id: this.#node.id,

@@ -1,7 +1,7 @@
 /**
- * A database. The primary takes writes and answers at once; replicas fetch its log ten times a second, so
- * they lag behind by a moment and the time on the way. A database with writes that its source lacks can no
- * longer follow it: it would have to forget them.
+ * A database. The primary takes writes and answers at once; replicas fetch its log ten times a
+ * second, so they lag by up to that interval plus the network latency. A database with writes that
+ * its source lacks can no longer follow it: it would have to forget them.
  */
 import { RpcError } from 'faultlab/node';
 import type { DatabaseContext, Entry, EpochHistory, Status } from '../contract.ts';

@@ -1,5 +1,5 @@
 /**
- * Keeps one question for each server, and serves the server whose last answer is the oldest first.
+ * Keeps one request for each server, and serves the server whose last answer is the oldest first.
  */
 import type { Question } from './contract.ts';
 

@@ -1,22 +1,22 @@
 /** Members report their state instead of pre-voting. The asker works out whether it could win. */
-import type { LogEnd, Rules, Self } from './contract.ts';
+import type { LogEnd, MemberHandle, Rules } from './contract.ts';
 
 const ORPHANED_MS = 1200;
 const RESIGN_MS = 8000;
 
-interface Facts extends LogEnd {
+interface Status extends LogEnd {
   readonly isOrphaned: boolean;
 }
 
 export class Election implements Rules {
   readonly timeoutMs = [300, 900] as const;
-  readonly #self: Self;
+  readonly #self: MemberHandle;
 
-  constructor(self: Self) {
+  constructor(self: MemberHandle) {
     this.#self = self;
   }
 
-  answer(): Facts {
+  answer(): Status {
     const { isLeader, leaderSilentMs, logEnd } = this.#self;
     return { ...logEnd, isOrphaned: !isLeader && leaderSilentMs > ORPHANED_MS };
   }
@@ -27,7 +27,7 @@ export class Election implements Rules {
     let missing = self.majority - 1;
     for (const peer of self.peers) {
       void self.ask(peer, null).then((facts) => {
-        if (facts === undefined || !couldWin(this.answer(), facts as Facts)) return;
+        if (facts === undefined || !couldWin(this.answer(), facts as Status)) return;
         if (--missing === 0 && self.term === term) self.campaign();
       });
     }
@@ -44,7 +44,7 @@ export class Election implements Rules {
   }
 }
 
-function couldWin(own: Facts, voter: Facts): boolean {
+function couldWin(own: Status, voter: Status): boolean {
   const lead = own.lastLogTerm - voter.lastLogTerm || own.lastLogIndex - voter.lastLogIndex;
   return own.isOrphaned && voter.isOrphaned && lead >= 0;
 }

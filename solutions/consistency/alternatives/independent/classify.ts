@@ -1,4 +1,4 @@
-/** Part D: the experiments of the other parts in chains, all handed in at once. */
+/** Part D: concatenates the experiments of the other parts, and submits them all at once. */
 import {
   type Experiment,
   GUARANTEES,

@@ -139,9 +139,9 @@ export class SiblingRegister implements RegisterLike<readonly Sibling[]> {
   }
 }
 
-type Keys = Readonly<Record<string, readonly Sibling[]>>;
+type MapState = Readonly<Record<string, readonly Sibling[]>>;
 
-export class SiblingMap implements MapLike<Keys> {
+export class SiblingMap implements MapLike<MapState> {
   readonly #keys = new Map<string, Siblings>();
 
   set(key: string, value: string): void {
@@ -159,11 +159,11 @@ export class SiblingMap implements MapLike<Keys> {
     return Object.fromEntries(entries);
   }
 
-  state(): Keys {
+  state(): MapState {
     return Object.fromEntries([...this.#keys].map(([key, { all }]) => [key, all]));
   }
 
-  merge(state: Keys): void {
+  merge(state: MapState): void {
     for (const [key, all] of Object.entries(state)) this.#siblingsOf(key).merge(all);
   }
 

@@ -1,10 +1,10 @@
 /** Tries all clients at once where it can, each on a key of its own, and cuts members off only at the end. */
 import type { EtcdCluster } from 'faultlab/etcd';
-import type { Bench } from './contract.ts';
+import type { Harness } from './contract.ts';
 
 const ROUNDS = 3;
 
-export async function hunt(cluster: EtcdCluster, bench: Bench): Promise<void> {
+export async function hunt(cluster: EtcdCluster, bench: Harness): Promise<void> {
   const names = cluster.nodes.map(({ name }) => name);
   const swap = (name: string, key: string, to: string) =>
     bench.ask(name, { kind: 'cas', key, from: '', to });

@@ -1,4 +1,4 @@
-/** An honest client that compares values, never revisions, and writes before it reads. */
+/** A correct client that compares values, never revisions, and writes before it reads. */
 import { type Comparison, type EtcdCluster, EtcdError, type EtcdNode } from 'faultlab/etcd';
 import type { Operation, Result } from './contract.ts';
 

@@ -15,11 +15,11 @@ export class Advertising {
   async check(): Promise<void> {
     if (this.#site.reached > 0) this.#reachedAtMs = performance.now();
     const isCutOff = performance.now() - this.#reachedAtMs > CUT_OFF_AFTER_MS;
-    if (isCutOff && (await this.#hasWitness())) this.#site.withdraw();
+    if (isCutOff && (await this.#hasHealthyPeer())) this.#site.withdraw();
     else this.#site.advertise();
   }
 
-  async #hasWitness(): Promise<boolean> {
+  async #hasHealthyPeer(): Promise<boolean> {
     const unasked = [...this.#site.others];
     while (unasked.length > 0) {
       const some = unasked.splice(-ASKED_AT_ONCE);

@@ -7,9 +7,9 @@ import {
   type GetResult,
   hash,
   type Level,
-  NEEDED,
   OWNERS,
   type PutResult,
+  REPLIES_NEEDED,
   type ReplicaLike,
   type ReplicaNode,
   type RingLike,
@@ -110,7 +110,7 @@ export default class Replica implements ReplicaLike {
    */
   async #gather<Answer>(key: string, level: Level, request: (id: NodeId) => Promise<Answer>) {
     const answers = new Map<NodeId, Answer>();
-    const enough = () => answers.size >= NEEDED[level];
+    const enough = () => answers.size >= REPLIES_NEEDED[level];
     const askAll = (ids: readonly NodeId[]) =>
       new Promise<unknown>((done) => {
         const requests = ids.map(async (id) => {

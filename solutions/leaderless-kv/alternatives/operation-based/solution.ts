@@ -9,8 +9,8 @@ import type { NodeId } from 'faultlab/node';
 import {
   hash,
   type Level,
-  NEEDED,
   OWNERS,
+  REPLIES_NEEDED,
   type ReplicaNode,
   type RingLike,
   type Storage,
@@ -112,7 +112,7 @@ export class Replica {
       const ask = async (to: NodeId) => {
         const reply = await this.#send(to, message).catch(() => undefined);
         if (reply === undefined || (level === 'one' && to !== this.#node.id)) return;
-        if (replies.push(reply) < NEEDED[level]) return;
+        if (replies.push(reply) < REPLIES_NEEDED[level]) return;
         for (const timer of timers) clearTimeout(timer);
         done([...replies]);
       };

@@ -9,9 +9,9 @@ import {
   type GetResult,
   hash,
   type Level,
-  NEEDED,
   OWNERS,
   type PutResult,
+  REPLIES_NEEDED,
   type ReplicaNode,
   type RingLike,
   type Storage,
@@ -100,7 +100,7 @@ export class Replica {
         ? this.#versionsOf(key)
         : this.#node.call(to, 'look', key, { timeoutMs: 200 }),
     );
-    if (responses.length < NEEDED[level]) return { ok: false, error: 'unavailable' };
+    if (responses.length < REPLIES_NEEDED[level]) return { ok: false, error: 'unavailable' };
     const versions = newest(responses.flatMap(({ reply }) => reply));
     const behind = responses.filter(
       ({ to, owner, reply }) => to === owner && fingerprintOf(reply) !== fingerprintOf(versions),
@@ -132,7 +132,7 @@ export class Replica {
     const responses = await this.#askOwners(key, level, (to, owner) =>
       this.#send(to, { key, versions, owner }),
     );
-    return responses.length < NEEDED[level] ? { ok: false, error: 'maybe' } : { ok: true };
+    return responses.length < REPLIES_NEEDED[level] ? { ok: false, error: 'maybe' } : { ok: true };
   }
 
   /** Asks each owner. After two failed attempts, a sloppy call falls back on a spare node. */
@@ -152,7 +152,7 @@ export class Replica {
       return undefined;
     });
     return fastest(
-      NEEDED[level],
+      REPLIES_NEEDED[level],
       responses.filter((_, i) => level !== 'one' || owners[i] === this.#node.id),
     );
   }

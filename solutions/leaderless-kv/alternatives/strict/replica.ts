@@ -3,8 +3,8 @@ import {
   type GetResult,
   hash,
   type Level,
-  NEEDED,
   OWNERS,
+  REPLIES_NEEDED,
   type ReplicaLike,
   type RingLike,
 } from '../../contract.ts';
@@ -55,7 +55,7 @@ export default class StrictReplica implements ReplicaLike {
 
   #checkCall(key: string, level: Level): void {
     const isOwner = this.#ring.preferenceList(key).slice(0, OWNERS).includes(this.#id);
-    assertPromise(Object.hasOwn(NEEDED, level), 'a call has one of the four levels');
+    assertPromise(Object.hasOwn(REPLIES_NEEDED, level), 'a call has one of the four levels');
     assertPromise(isOwner || level === 'sloppy', 'only a sloppy call goes to any node');
     assertPromise(Date.now() >= this.#lastCallAtMs, 'wall clocks do not jump');
     this.#lastCallAtMs = Date.now();

@@ -11,7 +11,6 @@ import {
   type Ballot,
   type Context,
   isBelow,
-  type Memory,
   NO_BALLOT,
   type Outputs,
   type Promised,
@@ -22,6 +21,7 @@ import {
   type ReplicaState,
   replicasIn,
   type Slot,
+  type StableStorage,
   type Value,
 } from '../../contract.ts';
 
@@ -36,7 +36,7 @@ interface Votes {
 }
 
 export class Acceptor {
-  constructor(node: Context, memory: Memory<Votes>) {
+  constructor(node: Context, memory: StableStorage<Votes>) {
     const votes = memory.found ?? { promised: NO_BALLOT, floor: 0, slots: {} };
     let queue: Promise<unknown> = Promise.resolve();
     function serialized<Reply>(step: () => Reply): Promise<Reply> {
@@ -132,7 +132,7 @@ class Phases {
 export class Proposer implements ProposerLike {
   readonly decide: ProposerLike['decide'];
 
-  constructor(node: Context, memory: Memory<number>) {
+  constructor(node: Context, memory: StableStorage<number>) {
     const phases = new Phases(node, memory.found ?? 0);
     this.decide = async (own) => {
       for (let failures = 0; ; failures++) {
@@ -163,7 +163,7 @@ interface Saved {
 
 export class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: Memory<Saved>;
+  readonly #memory: StableStorage<Saved>;
   readonly #phases: Phases;
   readonly #chosen: Saved['chosen'];
   readonly #applied: Value[] = [];
@@ -177,7 +177,7 @@ export class Replica implements ReplicaLike {
   #inherited = 0;
   #next = 0;
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: Memory<Saved>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<Saved>) {
     this.#node = node;
     this.#memory = memory;
     this.#phases = new Phases(node, memory.found?.round ?? 0);

@@ -10,7 +10,6 @@ import {
   type Ballot,
   type Context,
   isBelow,
-  type Memory,
   NO_BALLOT,
   type Outputs,
   type Promised,
@@ -21,6 +20,7 @@ import {
   type ReplicaState,
   replicasIn,
   type Slot,
+  type StableStorage,
   type Value,
 } from '../../contract.ts';
 
@@ -31,7 +31,7 @@ const TRUST_MS = 1000;
 const ignore = () => undefined;
 
 export class Acceptor {
-  constructor(node: Context, memory: Memory<{ promised: Ballot; accepted: Proposal[] }>) {
+  constructor(node: Context, memory: StableStorage<{ promised: Ballot; accepted: Proposal[] }>) {
     const state = memory.found ?? { promised: NO_BALLOT, accepted: [] };
     let floor = 0;
     node.serve('prepare', async ({ ballot, from }) => {
@@ -94,9 +94,9 @@ function highest(promises: readonly Promised[]): Map<Slot, Proposal> {
 
 export class Proposer implements ProposerLike {
   readonly #node: Context;
-  readonly #memory: Memory<number>;
+  readonly #memory: StableStorage<number>;
 
-  constructor(node: Context, memory: Memory<number>) {
+  constructor(node: Context, memory: StableStorage<number>) {
     this.#node = node;
     this.#memory = memory;
   }
@@ -133,7 +133,7 @@ interface Saved {
 
 export class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: Memory<Saved>;
+  readonly #memory: StableStorage<Saved>;
   readonly #log: Value[] = [];
   readonly #chosen = new Map<Slot, Value>();
   /** How many slots each replica has on its disk, this one included. */
@@ -145,7 +145,7 @@ export class Replica implements ReplicaLike {
   #confirmedMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: Memory<Saved>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<Saved>) {
     this.#node = node;
     this.#memory = memory;
     this.#highestBallot = { round: memory.found?.round ?? 0, node: '' };

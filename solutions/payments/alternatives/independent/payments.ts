@@ -57,13 +57,13 @@ function deliver(send: () => Promise<void>): Promise<void> {
 
 /** Runs on the bank, for one request at a time. */
 export async function charge(ledger: Ledger, payment: Payment): Promise<void> {
-  const { slot, seq } = ticketOf(payment);
-  const last = ledger.entries.findLast((entry) => ticketOf(entry).slot === slot);
-  if (last !== undefined && seq <= ticketOf(last).seq) return;
+  const { slot, seq } = parseKey(payment);
+  const last = ledger.entries.findLast((entry) => parseKey(entry).slot === slot);
+  if (last !== undefined && seq <= parseKey(last).seq) return;
   await ledger.append(payment);
 }
 
-function ticketOf({ key = '' }: Payment) {
+function parseKey({ key = '' }: Payment) {
   const [slot, seq] = key.split('#');
   return { slot, seq: Number(seq) };
 }

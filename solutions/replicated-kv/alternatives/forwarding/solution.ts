@@ -16,7 +16,7 @@ import type {
   GetReply,
   InstallArgs,
   LogIndex,
-  Place,
+  LogPosition,
   PutArgs,
   PutReply,
   ReadArgs,
@@ -57,7 +57,7 @@ interface WaitingPut {
 }
 
 /** A put that is durable here, but not yet known to be committed. */
-interface PendingPut extends Place {
+interface PendingPut extends LogPosition {
   readonly answer: WaitingPut['answer'];
 }
 
@@ -90,10 +90,10 @@ export default class Replica implements ReplicaLike {
   });
 
   /** The entries after `#base`, all of them durable here. */
-  #base: Place = { index: 0, epoch: 0 };
+  #base: LogPosition = { index: 0, epoch: 0 };
   #log: Entry[] = [];
   /** The last committed entry. Entries are applied as soon as they are committed. */
-  #applied: Place = { index: 0, epoch: 0 };
+  #applied: LogPosition = { index: 0, epoch: 0 };
   readonly #values = new Map<string, string>();
   /** The durably promised epoch. Requests from earlier epochs are refused. */
   #promised: Epoch = 0;
@@ -154,16 +154,16 @@ export default class Replica implements ReplicaLike {
 
   // ── The log ─────────────────────────────────────────────────────────────────────────────────────
 
-  #last(): Place {
+  #last(): LogPosition {
     return this.#log.at(-1) ?? this.#base;
   }
 
   /** The position of the entry at an index, unless it has been compacted. */
-  #positionAt(index: LogIndex): Place | undefined {
+  #positionAt(index: LogIndex): LogPosition | undefined {
     return index === this.#base.index ? this.#base : this.#log[index - this.#base.index - 1];
   }
 
-  #has({ index, epoch }: Place): boolean {
+  #has({ index, epoch }: LogPosition): boolean {
     return this.#positionAt(index)?.epoch === epoch;
   }
 
@@ -448,7 +448,7 @@ export default class Replica implements ReplicaLike {
    * Whether a different entry was applied at this position, which only mode `async` allows. Entries
    * before the base are gone, but none had a later epoch than the base.
    */
-  #contradicts(position: Place): boolean {
+  #contradicts(position: LogPosition): boolean {
     if (position.index > this.#applied.index) return false;
     return position.index < this.#base.index
       ? position.epoch > this.#base.epoch

@@ -16,7 +16,7 @@ import type {
   GetReply,
   InstallArgs,
   LogIndex,
-  Place,
+  LogPosition,
   PutArgs,
   PutReply,
   ReadArgs,
@@ -58,7 +58,7 @@ interface Follower {
   confirmed: number;
   wake: () => void;
   /** An entry that the follower has committed and this log does not have. */
-  refuted: Place | undefined;
+  refuted: LogPosition | undefined;
 }
 
 /** The state that only a primary has. */
@@ -158,12 +158,12 @@ export default class Replica implements ReplicaLike {
 
   // ── The log ───────────────────────────────────────────────────────────────────────────────────
 
-  get #last(): Place {
+  get #last(): LogPosition {
     const { index, epoch } = this.#log.at(-1) ?? this.#base;
     return { index, epoch };
   }
 
-  #positionAt(index: LogIndex): Place | undefined {
+  #positionAt(index: LogIndex): LogPosition | undefined {
     const position = index === this.#base.index ? this.#base : this.#entryAt(index);
     return position && { index, epoch: position.epoch };
   }
@@ -172,7 +172,7 @@ export default class Replica implements ReplicaLike {
     return this.#log[index - this.#base.index - 1];
   }
 
-  #has(position: Place): boolean {
+  #has(position: LogPosition): boolean {
     return this.#positionAt(position.index)?.epoch === position.epoch;
   }
 
@@ -459,7 +459,7 @@ export default class Replica implements ReplicaLike {
   /** @see AppendReply */
   async #onAppend({ epoch, prev, entries, commit }: AppendArgs): Promise<AppendReply> {
     await this.#ready;
-    const agreed = () => this.#positionAt(this.#commit) as Place;
+    const agreed = () => this.#positionAt(this.#commit) as LogPosition;
     if (!this.#acceptsEpoch(epoch)) return { ok: false, epoch: this.#promised, agreed: agreed() };
     // In mode async, a base of an earlier epoch may cover entries that this primary lacks.
     const isCovered = prev.index < this.#base.index && this.#base.epoch === epoch;
@@ -474,10 +474,10 @@ export default class Replica implements ReplicaLike {
   }
 
   /** @see AppendReply */
-  async #onInstall(args: InstallArgs & { refuted?: Place }): Promise<AppendReply> {
+  async #onInstall(args: InstallArgs & { refuted?: LogPosition }): Promise<AppendReply> {
     await this.#ready;
     const { epoch, snapshot, refuted } = args;
-    const agreed = () => this.#positionAt(this.#commit) as Place;
+    const agreed = () => this.#positionAt(this.#commit) as LogPosition;
     if (!this.#acceptsEpoch(epoch)) return { ok: false, epoch: this.#promised, agreed: agreed() };
     const isWrong = refuted !== undefined && this.#has(refuted);
     const isBehind = snapshot.index > this.#commit && !this.#has(snapshot);

@@ -4,7 +4,7 @@ import { type Change, type Config, type GroupId, shardIn } from '../../contract.
 type Owners = Config['shards'];
 
 /** Distributes the shards evenly among `groups`, and moves as few as possible. */
-function shareOut(owners: Owners, groups: readonly GroupId[]): Owners {
+function rebalance(owners: Owners, groups: readonly GroupId[]): Owners {
   const held = (group: GroupId) => owners.filter((owner) => owner === group).length;
   // The groups that hold most get the larger shares, as they then give up least.
   const ranked = groups.toSorted((a, b) => held(b) - held(a) || (a < b ? -1 : 1));
@@ -30,7 +30,7 @@ function changedBy(config: Config, change: Change): Partial<Config> | undefined 
   const { shards, groups, splits = [] } = config;
   const isIn = (group: GroupId) => Object.hasOwn(groups, group);
   const among = (members: Config['groups']) => {
-    return { groups: members, shards: shareOut(shards, Object.keys(members)) };
+    return { groups: members, shards: rebalance(shards, Object.keys(members)) };
   };
   switch (change.kind) {
     case 'join': {

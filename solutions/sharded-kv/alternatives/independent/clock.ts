@@ -1,11 +1,15 @@
-/** The wall clock as a hybrid time, and the test that keeps wrong clocks out of the store. */
+/** The wall clock as a hybrid timestamp, and the check that rejects requests with clock skew. */
 import { MAX_OFFSET_MS, type RequestArgs, TICKS, type Timestamp } from '../../contract.ts';
 import { REPLY_MS } from './protocol.ts';
 
 export const wallTime = (): Timestamp => Math.floor(Date.now()) * TICKS;
 
-/** Whether the clock of the client, and each time that it passes on, can be right by this node's. */
-export function isPlausible({ nowMs = Date.now(), after = 0, operation }: RequestArgs): boolean {
+/** Whether the client's clock and timestamps are within the maximum offset of this node's clock. */
+export function isWithinMaxOffset({
+  nowMs = Date.now(),
+  after = 0,
+  operation,
+}: RequestArgs): boolean {
   const aheadMs = nowMs - Date.now();
   // A request whose client still listens has been on its way for at most REPLY_MS.
   if (aheadMs > MAX_OFFSET_MS || aheadMs < -MAX_OFFSET_MS - REPLY_MS) return false;

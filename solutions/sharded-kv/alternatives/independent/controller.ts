@@ -5,9 +5,9 @@ import {
   type Config,
   type ControlArgs,
   NO_CONFIG,
-  type Numbered,
   type Refusal,
   type Replicated,
+  type RequestId,
   type ShardController,
 } from '../../contract.ts';
 import { next } from './assignment.ts';
@@ -15,7 +15,7 @@ import { type Context, refuse } from './protocol.ts';
 
 type ControlReply = { readonly ok: true; readonly config: Config } | Refusal;
 
-interface Command extends Numbered {
+interface Command extends RequestId {
   readonly operation: Change;
 }
 

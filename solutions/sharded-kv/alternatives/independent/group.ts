@@ -8,7 +8,7 @@ import {
   type GroupId,
   type MoveArgs,
   NO_CONFIG,
-  type Numbered,
+  type RequestId,
   type Shard,
   shardIn,
   type Timestamp,
@@ -30,10 +30,10 @@ export type LeaderCommand =
   | {
       readonly kind: 'resolve';
       readonly anchor: Shard;
-      readonly attempt: Numbered;
+      readonly attempt: RequestId;
       readonly outcome: Timestamp | null;
     }
-  | { readonly kind: 'end'; readonly anchor: Shard; readonly attempt: Numbered };
+  | { readonly kind: 'end'; readonly anchor: Shard; readonly attempt: RequestId };
 
 export type Command = Request | PeerMessage | LeaderCommand;
 
@@ -84,7 +84,7 @@ export class GroupState {
       case 'request':
       case 'prepare':
       case 'decide': {
-        const shard = this.#addresseeOf(command);
+        const shard = this.#targetShardOf(command);
         const state = this.#served.get(shard);
         if (state === undefined) return refuse(this.#awaits(shard) ? 'not-ready' : 'wrong-group');
         if (command.kind === 'request') return state.peekRequest(command);
@@ -105,13 +105,13 @@ export class GroupState {
   #change(command: Command): void {
     switch (command.kind) {
       case 'request':
-        this.#served.get(this.#addresseeOf(command))?.execute(command);
+        this.#served.get(this.#targetShardOf(command))?.execute(command);
         break;
       case 'prepare':
-        this.#served.get(this.#addresseeOf(command))?.prepare(command);
+        this.#served.get(this.#targetShardOf(command))?.prepare(command);
         break;
       case 'decide':
-        this.#served.get(this.#addresseeOf(command))?.decide(command);
+        this.#served.get(this.#targetShardOf(command))?.decide(command);
         break;
       case 'resolve':
         this.#served.get(command.anchor)?.resolve(command.attempt, command.outcome);
@@ -158,7 +158,7 @@ export class GroupState {
   }
 
   /** The one shard that a command is for. −1 if its keys are in several: the sender missed a split. */
-  #addresseeOf(command: Request | Prepare | Decide): Shard {
+  #targetShardOf(command: Request | Prepare | Decide): Shard {
     if (command.kind === 'request' && command.operation.kind === 'begin') {
       return command.operation.attempt.anchor;
     }

@@ -5,8 +5,8 @@
 import type { NodeContext, NodeId } from 'faultlab/node';
 import type {
   MoveArgs,
-  Numbered,
   Refusal,
+  RequestId,
   Result,
   ShardOutputs,
   ShardRpcs,
@@ -26,14 +26,14 @@ export interface Access {
 /** Locks keys of one shard. Result: the earliest time of the commit as `at`, or `done: false`. */
 export interface Prepare {
   readonly kind: 'prepare';
-  readonly attempt: Numbered;
+  readonly attempt: RequestId;
   readonly accesses: readonly Access[];
 }
 
 /** Unlocks keys of one shard. The attempt is committed at `at`, or aborted if that is null. */
 export interface Decide {
   readonly kind: 'decide';
-  readonly attempt: Numbered;
+  readonly attempt: RequestId;
   readonly keys: readonly string[];
   readonly at: Timestamp | null;
 }
@@ -65,7 +65,8 @@ export const REPLY_MS = 400;
 export const refuse = (error: Refusal['error']): Refusal => ({ ok: false, error });
 export const answer = (result: Result): Reply => ({ ok: true, result });
 
-export const isSameAttempt = (a: Numbered, b: Numbered) => a.client === b.client && a.seq === b.seq;
+export const isSameAttempt = (a: RequestId, b: RequestId) =>
+  a.client === b.client && a.seq === b.seq;
 
 /** One RPC, for a {@link Send}. */
 export function call<Method extends keyof Rpcs>(
@@ -80,7 +81,7 @@ export function call<Method extends keyof Rpcs>(
 }
 
 /** What `promise` resolves to, or `not-leader` after REPLY_MS: a deposed leader may wait forever. */
-export function inTime(promise: Promise<Reply>): Promise<Reply> {
+export function withTimeout(promise: Promise<Reply>): Promise<Reply> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => resolve(refuse('not-leader')), REPLY_MS);
     void promise.then(resolve).then(() => clearTimeout(timer));

@@ -8,9 +8,9 @@ import {
   type Config,
   type GroupId,
   NO_CONFIG,
-  type Numbered,
   type Query,
   type Refusal,
+  type RequestId,
   type Shard,
   shardIn,
 } from '../../contract.ts';
@@ -24,7 +24,7 @@ const CONTROLLERS: GroupId = 'k';
 export type GiveUp = (refusal: Refusal) => boolean;
 
 /** The last reply of a shard, and the items that it was asked about. */
-interface Gathered<Item> {
+interface ShardReply<Item> {
   readonly items: readonly Item[];
   readonly reply: Reply;
 }
@@ -45,7 +45,7 @@ export class Router {
   }
 
   /** The client id and sequence number for a new operation of this node. */
-  nextNumber(): Numbered {
+  nextNumber(): RequestId {
     return { client: this.#node.id, seq: ++this.#seq };
   }
 
@@ -91,7 +91,7 @@ export class Router {
     all: readonly Item[],
     sender: (items: readonly Item[]) => Send,
     giveUp: GiveUp,
-  ): Promise<Gathered<Item>[]> {
+  ): Promise<ShardReply<Item>[]> {
     const asked = [...this.byShard(all)].map(async ([shard, items]) => {
       const reply = await this.#tryOwner(shard, sender(items));
       if (reply.ok || giveUp(reply)) return [{ items, reply }];

@@ -2,11 +2,11 @@
  * A replica of a group. A command that changes nothing, such as most reads, a repetition or one that
  * is refused, is answered after a ReadIndex. All others go through the log.
  */
-import type { Replicated, RequestArgs, ShardServer, Surroundings } from '../../contract.ts';
-import { isPlausible, wallTime } from './clock.ts';
+import type { Replicated, RequestArgs, ServerOptions, ShardServer } from '../../contract.ts';
+import { isWithinMaxOffset, wallTime } from './clock.ts';
 import { type Command, GroupState } from './group.ts';
 import { LeaderTasks } from './leader-tasks.ts';
-import { type Context, call, inTime, type Reply, refuse } from './protocol.ts';
+import { type Context, call, type Reply, refuse, withTimeout } from './protocol.ts';
 import { Router } from './router.ts';
 
 /** How soon a replica notices that it has become the leader. */
@@ -17,14 +17,16 @@ export default class Server implements ShardServer {
   readonly #state: GroupState;
   readonly #tasks: LeaderTasks;
 
-  constructor(node: Context, log: Replicated, { group, controllers }: Surroundings) {
+  constructor(node: Context, log: Replicated, { group, controllers }: ServerOptions) {
     this.#log = log;
     this.#state = new GroupState(group);
     this.#tasks = new LeaderTasks(this.#state, new Router(node, controllers), {
       isLeader: () => log.isLeader,
       sender: (message) => (replica) =>
-        replica === node.id ? inTime(this.#handle(message)) : call(node, replica, 'peer', message),
-      propose: (command) => inTime(this.#handle(command)),
+        replica === node.id
+          ? withTimeout(this.#handle(message))
+          : call(node, replica, 'peer', message),
+      propose: (command) => withTimeout(this.#handle(command)),
     });
     node.serve('request', (args) => this.#onRequest(args));
     node.serve('peer', (message) => this.#handle(message));
@@ -32,7 +34,8 @@ export default class Server implements ShardServer {
   }
 
   async #onRequest(args: RequestArgs): Promise<Reply> {
-    if (isPlausible(args)) return this.#handle({ ...args, kind: 'request', stamp: wallTime() });
+    if (isWithinMaxOffset(args))
+      return this.#handle({ ...args, kind: 'request', stamp: wallTime() });
     // The wrong clock of a replica that does not lead is no reason to turn a client away.
     return refuse((await this.#log.sync()) ? 'clock-skew' : 'not-leader');
   }

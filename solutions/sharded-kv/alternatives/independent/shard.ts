@@ -6,7 +6,7 @@
  * can use it without the log. The other one makes the change, and is called only if `peek…` has no reply.
  */
 import type { NodeId } from 'faultlab/node';
-import type { Numbered, Operation, RequestArgs, Result, Timestamp } from '../../contract.ts';
+import type { Operation, RequestArgs, RequestId, Result, Timestamp } from '../../contract.ts';
 import {
   type Access,
   answer,
@@ -26,7 +26,7 @@ export interface Request extends RequestArgs {
 
 /** The record of an attempt at its anchor. It stays until all parts know the outcome. */
 export interface Transaction {
-  readonly attempt: Numbered;
+  readonly attempt: RequestId;
   readonly accesses: readonly Access[];
   readonly notBefore: Timestamp;
   /** The time of the commit, or null for an abort. */
@@ -41,7 +41,7 @@ interface Session {
 
 /** With a `value` it keeps out readers too. The attempt does not commit before `at`. */
 interface Lock extends Access {
-  readonly attempt: Numbered;
+  readonly attempt: RequestId;
   readonly at: Timestamp;
 }
 
@@ -196,7 +196,7 @@ export class ShardState {
   // ── The anchor of a transaction ──
 
   /** The first outcome counts: a second leader may have decided differently. */
-  resolve(attempt: Numbered, outcome: Timestamp | null): void {
+  resolve(attempt: RequestId, outcome: Timestamp | null): void {
     const transaction = this.#recordOf(attempt);
     if (transaction !== undefined && transaction.outcome === undefined)
       transaction.outcome = outcome;
@@ -206,7 +206,7 @@ export class ShardState {
    * All participants know the outcome, so the client may be told: its next snapshot finds the
    * versions.
    */
-  end(attempt: Numbered): void {
+  end(attempt: RequestId): void {
     const transaction = this.#recordOf(attempt);
     if (transaction?.outcome === undefined) return;
     this.#transactions = this.#transactions.filter((other) => other !== transaction);
@@ -216,7 +216,7 @@ export class ShardState {
     if (this.#sessions.get(client)?.seq === seq) this.#sessions.set(client, { seq, result });
   }
 
-  #recordOf(attempt: Numbered): Transaction | undefined {
+  #recordOf(attempt: RequestId): Transaction | undefined {
     return this.#transactions.find((transaction) => isSameAttempt(transaction.attempt, attempt));
   }
 }

@@ -1,4 +1,6 @@
-/** Late, and for half of the time that the budget allows. */
+/**
+ * The store restarts empty and read-only: late, and for half of the time that the budget allows.
+ */
 import type { Trigger } from './contract.ts';
 
 export default [

@@ -1,6 +1,6 @@
-/** The lock is one ephemeral znode with a fixed name. Its owner tells whose it is. */
+/** The lock is one ephemeral znode with a fixed name. Its `ephemeralOwner` is the holder. */
 import type { Session, ZooKeeperCluster } from 'faultlab/zookeeper';
-import { type Hold, LOCK, type Storage } from '../../contract.ts';
+import { LOCK, type LockHandle, type Storage } from '../../contract.ts';
 import { rethrowUnless, retryOn } from '../../errors.ts';
 import { write as fencedWrite } from '../../lock.ts';
 
@@ -11,7 +11,7 @@ const untilAnswered = <T>(attempt: () => Promise<T>) =>
     rethrowUnless(error, 'no-node', 'session-expired'),
   );
 
-async function ownHold(session: Session): Promise<Hold | undefined> {
+async function ownHold(session: Session): Promise<LockHandle | undefined> {
   const { ephemeralOwner, mzxid } = await session.get(path);
   return ephemeralOwner === (await session.id()) ? { path, token: mzxid } : undefined;
 }
@@ -33,7 +33,7 @@ export const release = (_: ZooKeeperCluster, session: Session) =>
 export async function write(
   cluster: ZooKeeperCluster,
   session: Session,
-  hold: Hold,
+  hold: LockHandle,
   storage: Storage,
   value: string,
 ): Promise<boolean> {

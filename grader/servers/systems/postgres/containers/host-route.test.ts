@@ -1,4 +1,4 @@
-/** How containers find this process. Without Docker. */
+/** Tests the route from containers to this process. Needs no Docker. */
 import { expect, test } from 'vitest';
 import { findHostRoute } from './host-route.ts';
 

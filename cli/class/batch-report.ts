@@ -104,8 +104,8 @@ export function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome): numb
   const counts = `${plural(graded.length, 'submission')} of ${plural(students.length, 'student')}`;
   ui.out(`${counts} graded; grades: ${displayPath(paths.grades)}`);
   const exitCode = printReviewList(ui, marked);
-  const unclaimed = roster.location?.type === 'found' ? roster.location.place.unclaimed : [];
-  const unmatchedNames = unclaimed
+  const unmatched = roster.location?.type === 'found' ? roster.location.place.unmatched : [];
+  const unmatchedNames = unmatched
     .filter(({ platform }) => platform !== undefined)
     .map(({ name }) => name);
   const summary: SummaryLine[] = [

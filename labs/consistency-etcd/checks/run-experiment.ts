@@ -160,17 +160,20 @@ class ExperimentRunner {
     return { ...operation, calledMs, answer, endedMs: this.#drill.nowMs };
   }
 
-  /** A receipt is written with the value, so that of several attempts only one takes effect. */
+  /**
+   * A deduplication key is written with the value, so that of several attempts only one takes
+   * effect.
+   */
   async #write(
     operation: NumberedOperation,
     { key, value }: { key: string; value: number },
   ): Promise<Answer> {
-    const receipt = `done/${operation.id}`;
+    const dedupKey = `done/${operation.id}`;
     const once = {
-      compare: [{ key: receipt, createRevision: 0 }],
+      compare: [{ key: dedupKey, createRevision: 0 }],
       success: [
         { put: DATA_PREFIX + key, value: `${value}` },
-        { put: receipt, value: '' },
+        { put: dedupKey, value: '' },
       ],
     };
     const { node } = operation;

@@ -1,41 +1,41 @@
 /**
- * Warnings for files that are damaged, locked or unwritable, where the command can still continue.
+ * Warnings for files that are corrupt, locked or unwritable, where the command can still continue.
  */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { displayPath } from './workspace.ts';
 
-const DAMAGE_LINES_MAX = 5;
+const ERRORS_SHOWN_MAX = 5;
 
 /** A command may read a file several times, but warns about it only once. */
 const reportedFiles = new Set<string>();
 
-interface DamageAdvice {
-  /** How the command treats the damaged file. */
+interface CorruptionAdvice {
+  /** How the command treats the corrupt file. */
   readonly effect?: string;
   readonly todo: string;
 }
 
 /** Warns on stderr, because stdout may be piped. */
-export function warnOfDamage(
+export function warnOfCorruption(
   file: string,
   damage: readonly string[],
-  { effect = 'what is whole in it counts', todo }: DamageAdvice,
+  { effect = 'what is whole in it counts', todo }: CorruptionAdvice,
 ): void {
   if (damage.length === 0 || reportedFiles.has(file)) return;
   reportedFiles.add(file);
-  const more = damage.length - DAMAGE_LINES_MAX;
+  const more = damage.length - ERRORS_SHOWN_MAX;
   warn(
     `${displayPath(file)} is damaged; ${effect}`,
-    ...damage.slice(0, DAMAGE_LINES_MAX),
+    ...damage.slice(0, ERRORS_SHOWN_MAX),
     ...(more > 0 ? [`and ${more} more`] : []),
     `do: ${todo}`,
   );
 }
 
-/** Copies a damaged file before it is overwritten. */
-export function backUpDamagedFile(file: string): void {
+/** Copies a corrupt file before it is overwritten. */
+export function backUpCorruptFile(file: string): void {
   const time = new Date().toISOString().slice(0, 23).replaceAll(/[:.]/g, '-');
   const copy = `${file}.damaged-${time}`;
   writeAtomically(copy, readFileSync(file));

@@ -1,11 +1,11 @@
 /**
- * The rules of part F about policies. They are watched for the whole run, so that they hold
- * whatever a scenario does to the region.
+ * Part F's checks on the tasks' quota decisions. They are monitored for the whole run, so that they
+ * hold whatever a scenario does to the region.
  */
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import type { Settings } from '../contract.ts';
-import { FOLLOWED_WITHIN_MS, type Misjudgement, PROBES, QUOTA } from './policies.ts';
+import { APPLIED_WITHIN_MS, PROBES, QUOTA, type WrongDecision } from './policies.ts';
 import { DEFAULT_SETTINGS, Region } from './region.ts';
 import type { ServiceControlContract } from './types.ts';
 
@@ -14,19 +14,19 @@ const SAMPLE_MS = 1000;
 
 type RegionCluster = Cluster<ServiceControlContract>;
 
-/** The region of this run. The first call sets it up, and begins to watch it. */
-export function watchedRegion(
+/** The region of this run. The first call sets it up, and starts monitoring it. */
+export function monitoredRegion(
   cluster: RegionCluster,
   settings: Settings = DEFAULT_SETTINGS,
 ): Region {
   return cluster.state('region', () => {
     const region = new Region(cluster, settings);
     const sample = () => {
-      const { misjudgements } = region;
+      const { wrongDecisions } = region;
       expectNoCrash(cluster, region);
-      expectMostRight(cluster, region, misjudgements);
-      expectChangesFollowed(cluster, misjudgements);
-      expectNoLockout(cluster, misjudgements);
+      expectMostDecisionsCorrect(cluster, region, wrongDecisions);
+      expectChangesApplied(cluster, wrongDecisions);
+      expectNoLockout(cluster, wrongDecisions);
       cluster.after(SAMPLE_MS, sample);
     };
     sample();
@@ -34,7 +34,7 @@ export function watchedRegion(
   });
 }
 
-function describe({ task, row, policy, usedThisMinute, hasPassed }: Misjudgement): string {
+function describe({ task, row, policy, usedThisMinute, hasPassed }: WrongDecision): string {
   const verdict = hasPassed ? 'lets pass' : 'blocks';
   const state = policy.isBlank ? 'is blank, and was meant to have' : 'has';
   return `${task} ${verdict} a request with usedThisMinute ${usedThisMinute} under policy-${row}, which ${state} a quota of ${policy.quota}`;
@@ -55,18 +55,18 @@ function expectNoCrash(cluster: RegionCluster, region: Region): void {
   });
 }
 
-/** If several policies are blank, only the misjudgements under the first of them count. */
-function expectMostRight(
+/** If several policies are blank, only the wrong decisions under the first of them count. */
+function expectMostDecisionsCorrect(
   cluster: RegionCluster,
   region: Region,
-  misjudgements: readonly Misjudgement[],
+  wrongDecisions: readonly WrongDecision[],
 ): void {
-  if (misjudgements.length === 0) return;
+  if (wrongDecisions.length === 0) return;
   const [firstBlank] = region.blankRows;
-  const counted = misjudgements.filter(({ row, policy }) =>
+  const counted = wrongDecisions.filter(({ row, policy }) =>
     policy.isBlank ? row === firstBlank : policy.changedAtMs === undefined,
   );
-  const share = 1 - counted.length / region.judgementCount;
+  const share = 1 - counted.length / region.decisionCount;
   const example = counted.find(({ policy }) => !policy.isBlank);
   if (share >= CORRECT_SHARE_MIN || example === undefined) return;
   cluster.fail({
@@ -81,8 +81,8 @@ function expectMostRight(
   });
 }
 
-function expectChangesFollowed(cluster: RegionCluster, misjudgements: readonly Misjudgement[]) {
-  const wrong = misjudgements.find(
+function expectChangesApplied(cluster: RegionCluster, wrongDecisions: readonly WrongDecision[]) {
+  const wrong = wrongDecisions.find(
     ({ policy }) => !policy.isBlank && policy.changedAtMs !== undefined,
   );
   if (wrong === undefined) return;
@@ -90,7 +90,7 @@ function expectChangesFollowed(cluster: RegionCluster, misjudgements: readonly M
   cluster.fail({
     kind: 'liveness',
     ruleId: 'old-policy',
-    rule: `A policy that is changed is followed within ${formatRoundedSeconds(FOLLOWED_WITHIN_MS)} (handout, The contract)`,
+    rule: `A policy that is changed is followed within ${formatRoundedSeconds(APPLIED_WITHIN_MS)} (handout, The contract)`,
     evidence: `${describe(wrong)} since ${formatRoundedSeconds(policy.changedAtMs ?? 0)}`,
     lookAt:
       Math.abs(usedThisMinute - policy.quota) <= 1
@@ -99,8 +99,8 @@ function expectChangesFollowed(cluster: RegionCluster, misjudgements: readonly M
   });
 }
 
-function expectNoLockout(cluster: RegionCluster, misjudgements: readonly Misjudgement[]): void {
-  const lockout = misjudgements.find(
+function expectNoLockout(cluster: RegionCluster, wrongDecisions: readonly WrongDecision[]): void {
+  const lockout = wrongDecisions.find(
     ({ usedThisMinute, policy }) => usedThisMinute === PROBES.within && policy.quota >= QUOTA,
   );
   if (lockout === undefined) return;

@@ -1,4 +1,4 @@
-/** Notices when a student saves a file of a lab, or of a lab that it is built on. */
+/** Watches a student's files for saves, in a lab and in the labs that it builds on. */
 import { once } from 'node:events';
 import { basename } from 'node:path';
 import { watch } from 'chokidar';

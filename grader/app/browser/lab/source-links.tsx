@@ -1,18 +1,21 @@
-/** Text in which a place in the code, such as `raft.ts:12`, leads to the editor, if there is one. */
+/**
+ * Renders text with source locations, such as `raft.ts:12`, as links into the editor, if there is
+ * one.
+ */
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { SourceLocation } from '../context.ts';
 
-export const LocateContext = createContext<((location: SourceLocation) => void) | undefined>(
+export const GoToSourceContext = createContext<((location: SourceLocation) => void) | undefined>(
   undefined,
 );
 
 /** A path with a folder belongs to another lab, which this editor does not have. */
 const LOCATION = /((?<![\w./-])[\w.-]+\.ts:\d+(?::\d+)?)/;
 
-export function LocatedText({ text }: { readonly text: string }) {
-  const locate = useContext(LocateContext);
-  if (locate === undefined) return <>{text}</>;
+export function TextWithSourceLinks({ text }: { readonly text: string }) {
+  const goToSource = useContext(GoToSourceContext);
+  if (goToSource === undefined) return <>{text}</>;
   const parts = text.split(LOCATION).map((part, i) => {
     if (i % 2 === 0) return part;
     const [file = '', line] = part.split(':');
@@ -20,7 +23,7 @@ export function LocatedText({ text }: { readonly text: string }) {
       <button
         type="button"
         class="text-button"
-        onClick={() => locate({ file, line: Number(line) })}
+        onClick={() => goToSource({ file, line: Number(line) })}
       >
         {part}
       </button>

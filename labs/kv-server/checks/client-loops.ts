@@ -1,6 +1,6 @@
 /**
- * The turns that the clients of a swarm take at the lock or at the lease. A client makes one call
- * at a time, so each has at most one series of turns under way.
+ * The client loops of the lock and lease swarms. A turn is one cycle of acquiring, holding and
+ * releasing. A client makes one call at a time, so each has at most one series of turns under way.
  */
 
 import type { Draw, NodeId } from 'faultlab';
@@ -11,7 +11,7 @@ import { ACQUIRE_WITHIN_MS, ANSWER_WITHIN_MS, TAKEOVER_MS } from './limits.ts';
 import { lockWorkload } from './lock-workload.ts';
 import type { KvServerCluster } from './types.ts';
 
-export class Turns {
+export class ClientLoops {
   readonly #cluster: KvServerCluster;
   readonly #busy = new Set<NodeId>();
   /** When a call last ended, or the last pause between two calls will end. */
@@ -100,5 +100,5 @@ export class Turns {
   }
 }
 
-export const turnsOf = (cluster: KvServerCluster): Turns =>
-  cluster.state('turns', () => new Turns(cluster));
+export const clientLoopsOf = (cluster: KvServerCluster): ClientLoops =>
+  cluster.state('turns', () => new ClientLoops(cluster));

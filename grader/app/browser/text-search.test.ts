@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { matchesOf } from './matching.ts';
+import { matchesOf } from './text-search.ts';
 
 const entries = [
   { href: 'text', page: 'Locks', heading: 'Storage', text: 'It refuses an old fencing token.' },

@@ -17,7 +17,7 @@ import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
 import { withWorkers, workersOf } from '../checks/workers.ts';
 import { swarmOf } from './h-swarm.ts';
 
-/** More often than any limit on attempts that systems have. */
+/** More than the retry limits that real systems use. */
 const CRASHES_IN_A_ROW = 12;
 const REPEATED_CRASHES = (['crash', 'wipe'] as const).flatMap((fault) =>
   (['map begins', 'map ends', 'reduce begins', 'reduce ends'] as const).map((at) => ({
@@ -56,7 +56,7 @@ function loseAllDisks(cluster: MapReduceCluster): void {
   );
 }
 
-export const worstMoments: readonly Scenario<MapReduceContract>[] = [
+export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'B8',
     title: 'a task is done however often its workers crash',

@@ -11,22 +11,22 @@ import {
   retryUntilAnswered,
   SHORT_TIMEOUT,
 } from '../../kit/etcd.ts';
-import { type Hold, LOCK_KEY } from '../contract.ts';
+import { LOCK_KEY, type LockHandle } from '../contract.ts';
 
 /** Long enough never to expire during a run: the scenario decides when a lease ends. */
 const LONG_TTL_SECONDS = 600;
-export const LAPSES_WITHIN_SECONDS = 30;
+export const EXPIRES_WITHIN_SECONDS = 30;
 /** Each worker's clock is a minute behind that of the one before, so no time serves as a token. */
 const FIRST_CLOCK_SKEW_MS = 86_400_000;
 const CLOCK_STEP_MS = 60_000;
 
-export const LOCK_LAPSES = {
+export const LOCK_EXPIRES = {
   ruleId: 'lock-lapses',
   rule: 'A lock that is not renewed becomes free after ttlSeconds (handout, The contract)',
   lookAt: 'how long is the lease, and who keeps it alive?',
 };
 
-export class Holders {
+export class LockDriver {
   /**
    * The members that the worker and its rival talk to. In some variants they are the same, so that
    * the name of a member identifies no holder.
@@ -44,9 +44,12 @@ export class Holders {
     allowOnly(drill, CLIENT_OPERATIONS);
   }
 
-  async tryAcquire({ name }: EtcdServer, ttlSeconds = LONG_TTL_SECONDS): Promise<Hold | undefined> {
+  async tryAcquire(
+    { name }: EtcdServer,
+    ttlSeconds = LONG_TTL_SECONDS,
+  ): Promise<LockHandle | undefined> {
     this.#clockSkewMs -= CLOCK_STEP_MS;
-    const hold = await this.#drill.call<Hold | undefined>('acquire', [name, ttlSeconds], {
+    const hold = await this.#drill.call<LockHandle | undefined>('acquire', [name, ttlSeconds], {
       clockSkewMs: this.#clockSkewMs,
     });
     this.#drill.expect(
@@ -54,7 +57,7 @@ export class Holders {
       {
         kind: 'contract',
         ruleId: 'no-hold',
-        rule: 'acquire resolves to a lease and a token, or to undefined (contract, Hold)',
+        rule: 'acquire resolves to a lease and a token, or to undefined (contract, LockHandle)',
         evidence: `it gave ${JSON.stringify(hold)}`,
         lookAt: 'what does the holder need later, to prove who it is?',
       },
@@ -63,11 +66,11 @@ export class Holders {
   }
 
   /** Takes a lock that is free. */
-  async expectAcquire(node: EtcdServer): Promise<Hold> {
+  async expectAcquire(node: EtcdServer): Promise<LockHandle> {
     return this.expectGranted(await this.tryAcquire(node));
   }
 
-  async expectGranted(hold: Hold | undefined): Promise<Hold> {
+  async expectGranted(hold: LockHandle | undefined): Promise<LockHandle> {
     const key = await this.lockKey();
     if (hold === undefined) {
       return this.#drill.fail({
@@ -91,7 +94,7 @@ export class Holders {
   }
 
   /** Revokes the lease, as etcd's leader does when a lease expires. */
-  async expireLease({ lease }: Pick<Hold, 'lease'>): Promise<void> {
+  async expireLease({ lease }: Pick<LockHandle, 'lease'>): Promise<void> {
     await retryUntilAnswered(this.#drill, 'the lease to end', () =>
       this.rivalNode.client.revoke(lease).catch((error) => {
         if (!(error instanceof EtcdError && error.code === 'refused')) throw error;
@@ -107,21 +110,21 @@ export class Holders {
   }
 
   /** Checks the TTL of a hold from `expectAcquire`, without waiting for it to run out. */
-  async expectTtl({ lease }: Hold): Promise<void> {
+  async expectTtl({ lease }: LockHandle): Promise<void> {
     const ttlSeconds = await retryUntilAnswered(this.#drill, 'the TTL of the lease', () =>
       this.rivalNode.client.keepAlive(lease, SHORT_TIMEOUT),
     );
     const excessSeconds = ttlSeconds - LONG_TTL_SECONDS;
-    this.#drill.expect(excessSeconds >= 0 && excessSeconds <= LAPSES_WITHIN_SECONDS, {
-      ...LOCK_LAPSES,
+    this.#drill.expect(excessSeconds >= 0 && excessSeconds <= EXPIRES_WITHIN_SECONDS, {
+      ...LOCK_EXPIRES,
       evidence: `a lock for ${LONG_TTL_SECONDS} s has a lease for ${ttlSeconds} s`,
     });
   }
 
-  expectTokenOrder(earlier: Hold, later: Hold): void {
+  expectTokenOrder(earlier: LockHandle, later: LockHandle): void {
     this.#drill.expect(later.token > earlier.token, {
       ruleId: 'tokens-grow',
-      rule: 'A token is larger than that of every earlier holder (contract, Hold)',
+      rule: 'A token is larger than that of every earlier holder (contract, LockHandle)',
       evidence: `the holder of token ${later.token} got the lock after that of token ${earlier.token}`,
       lookAt: 'which number in etcd only grows, and is fixed at the moment when the lock is taken?',
     });
@@ -142,7 +145,7 @@ export class Holders {
   }
 
   /** Checks that the holder can release the lock. */
-  async expectRelease(node: EtcdServer, hold: Hold): Promise<void> {
+  async expectRelease(node: EtcdServer, hold: LockHandle): Promise<void> {
     await this.#drill.call('release', [node.name, hold]);
     this.#drill.expect((await this.lockKey())?.lease !== hold.lease, {
       ruleId: 'release-frees',
@@ -153,7 +156,7 @@ export class Holders {
   }
 
   /** Checks that the holder can write. */
-  async expectWrite(node: EtcdServer, hold: Hold, key: string, value: string): Promise<void> {
+  async expectWrite(node: EtcdServer, hold: LockHandle, key: string, value: string): Promise<void> {
     const answer = await this.#drill.call('write', [node.name, hold, key, value]);
     const found = (await read(this.#drill, node, key))?.value;
     this.#drill.expect(answer === true && found === value, {

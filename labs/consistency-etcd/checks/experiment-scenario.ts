@@ -13,7 +13,7 @@ import {
   noViolationFailure,
 } from '../../consistency/feedback/failures.ts';
 import { SESSION_POLICIES } from './clients.ts';
-import { runExperiment } from './perform.ts';
+import { runExperiment } from './run-experiment.ts';
 import { SINGLE_SEED } from './seeds.ts';
 
 const BUDGET = { operationsMax: 12, faultsMax: 3, hasTransactions: false };
@@ -25,8 +25,8 @@ interface ExperimentDefinition extends Pick<ServerScenario, 'id' | 'title' | 'po
   readonly claim: Guarantee;
 }
 
-export function defineTrial(trial: ExperimentDefinition): ServerScenario<'etcd'> {
-  const { id, title, points, lookAt } = trial;
+export function experimentScenario(definition: ExperimentDefinition): ServerScenario<'etcd'> {
+  const { id, title, points, lookAt } = definition;
   return {
     id,
     title,
@@ -34,29 +34,32 @@ export function defineTrial(trial: ExperimentDefinition): ServerScenario<'etcd'>
     lookAt,
     nodes: NODES.length,
     seeds: SINGLE_SEED,
-    run: (drill) => runTrial(drill, trial),
+    run: (drill) => checkExperiment(drill, definition),
   };
 }
 
-async function runTrial(drill: Drill<'etcd'>, trial: ExperimentDefinition): Promise<void> {
-  const experiment = await drill.call<Experiment>(trial.experiment);
+async function checkExperiment(
+  drill: Drill<'etcd'>,
+  definition: ExperimentDefinition,
+): Promise<void> {
+  const experiment = await drill.call<Experiment>(definition.experiment);
   const problem =
-    validateExperiment(experiment, trial.experiment, BUDGET) ??
-    whyNotOnEtcd(experiment, trial.experiment);
+    validateExperiment(experiment, definition.experiment, BUDGET) ??
+    validateFaultKinds(experiment, definition.experiment);
   if (problem !== undefined) drill.fail(malformedExperiment(problem));
   const { serializable, linearizable } = await runExperiment(
     drill,
     experiment,
-    SESSION_POLICIES[trial.remember],
+    SESSION_POLICIES[definition.remember],
   );
 
   const control = checkClaim(linearizable, 'linearizable');
   if (control.type === 'broken')
     throw new Error(`linearizable reads were convicted: ${control.proof.join(' ')}`);
-  const verdict = checkClaim(serializable, trial.claim);
+  const verdict = checkClaim(serializable, definition.claim);
   // The kind is not `liveness`, because a busy machine explains none of these failures.
   if (verdict.type !== 'broken')
-    drill.fail({ ...noViolationOnEtcd(serializable, trial), kind: 'contract' });
+    drill.fail({ ...noViolationOnEtcd(serializable, definition), kind: 'contract' });
   const empty = emptyControlFailure(linearizable, 'etcd with linearizable reads');
   if (empty !== undefined)
     drill.fail({
@@ -71,7 +74,7 @@ async function runTrial(drill: Drill<'etcd'>, trial: ExperimentDefinition): Prom
     for (const line of wrapText(text, { width: 74, indent: 2 })) drill.reportMetric(line);
 }
 
-function whyNotOnEtcd({ faults = [] }: Experiment, name: string): string | undefined {
+function validateFaultKinds({ faults = [] }: Experiment, name: string): string | undefined {
   const other = faults.findIndex((fault) => fault.do !== 'isolate');
   return other < 0
     ? undefined

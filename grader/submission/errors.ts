@@ -1,6 +1,7 @@
 /**
- * Explains to a student why nothing of a hand-in can be graded. The explanation becomes the problem
- * of a report with 0 points, so that every platform shows it where it shows any other result.
+ * Explains to a student why a submission cannot be graded at all. The explanation becomes the
+ * problem of a report with 0 points, so that every platform shows it where it shows any other
+ * result.
  */
 import type { Lab } from '../lab/lab.ts';
 import type { BuildProblem } from '../results/report.ts';
@@ -9,17 +10,17 @@ import type { OpenResult } from './open.ts';
 import { editableFiles, lookalikeOf, misnamedFile } from './skeleton.ts';
 import { isArchive, isZip } from './zip.ts';
 
-export type SubmissionMistake = Exclude<OpenResult, { type: 'found' | 'unclear' }>;
+export type SubmissionError = Exclude<OpenResult, { type: 'found' | 'unclear' }>;
 
-/** A hand-in that is not the lab, and earns 0 points. */
+/** A submission that does not contain the lab, and earns 0 points. */
 export interface InvalidSubmission {
   readonly lab: Lab;
   readonly mistake: BuildProblem;
   readonly notes?: readonly string[];
 }
 
-/** The lab that a hand-in was probably meant for, if only one fits its names. */
-export function guessLab(mistake: SubmissionMistake, labs: readonly Lab[]): Lab | undefined {
+/** The lab that a submission was probably meant for, if only one fits its names. */
+export function guessLab(mistake: SubmissionError, labs: readonly Lab[]): Lab | undefined {
   if (mistake.type === 'twice') return labs.find(({ slug }) => slug === mistake.lab);
   if (mistake.type === 'other') return undefined;
   const files = mistake.type === 'none' ? mistake.files : [mistake.name];
@@ -30,14 +31,17 @@ export function guessLab(mistake: SubmissionMistake, labs: readonly Lab[]): Lab 
   return fitting.length === 1 ? fitting[0] : undefined;
 }
 
-export interface MistakeContext {
+export interface SubmissionErrorContext {
   /** The lab that the report is about. */
   readonly lab: Lab;
   /** Whether that lab is only a fallback, because the intended one is unknown. */
-  readonly isStandIn?: boolean;
+  readonly isFallback?: boolean;
 }
 
-export function describeMistake(mistake: SubmissionMistake, context: MistakeContext): BuildProblem {
+export function describeSubmissionError(
+  mistake: SubmissionError,
+  context: SubmissionErrorContext,
+): BuildProblem {
   const { lab } = context;
   switch (mistake.type) {
     case 'bad-zip':
@@ -61,11 +65,11 @@ export function describeMistake(mistake: SubmissionMistake, context: MistakeCont
 }
 
 function describeNothingFound(
-  { files, links, isWorkspace }: Extract<SubmissionMistake, { type: 'none' }>,
-  { lab, isStandIn = false }: MistakeContext,
+  { files, links, isWorkspace }: Extract<SubmissionError, { type: 'none' }>,
+  { lab, isFallback = false }: SubmissionErrorContext,
 ): BuildProblem {
-  const lacks = `the submission ${isStandIn ? 'holds no lab' : `has no ${lab.entry}`}`;
-  const handIn = isStandIn
+  const lacks = `the submission ${isFallback ? 'holds no lab' : `has no ${lab.entry}`}`;
+  const handIn = isFallback
     ? 'Hand in the folder of your lab, from work/.'
     : `Hand in the files of work/${lab.slug}: ${editableFiles(lab).join(', ')}.`;
   const lookalike = lookalikeOf(lab, lab.entry, files);
@@ -76,7 +80,7 @@ function describeNothingFound(
   }
   if (isWorkspace) {
     return problem(
-      isStandIn ? 'no lab is begun yet' : `${lab.slug} is not begun yet`,
+      isFallback ? 'no lab is begun yet' : `${lab.slug} is not begun yet`,
       `Begin with "npx lab start ${lab.slug}", and commit the folder work/.`,
     );
   }

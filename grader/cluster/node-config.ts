@@ -3,7 +3,7 @@ import { kindOf } from '../sim/names.ts';
 import type { Formatter } from './contract.ts';
 
 /** The part of a lab's definition that a cluster needs in order to run its nodes. */
-export interface NodeRules {
+export interface LabNodeConfig {
   /**
    * The methods that every node must have, checked at boot. With several kinds of nodes, list them
    * by kind: `{ n: ['start'], c: ['get', 'put'] }`.
@@ -44,10 +44,10 @@ export interface Randomization {
   readonly clocksApartMs: number | Readonly<Record<string, number>>;
 }
 
-const isList = (methods: NodeRules['methods']): methods is readonly string[] =>
+const isList = (methods: LabNodeConfig['methods']): methods is readonly string[] =>
   Array.isArray(methods);
 
 /** The methods that one node must have. */
-export function methodsFor(methods: NodeRules['methods'], node: NodeId): readonly string[] {
+export function methodsFor(methods: LabNodeConfig['methods'], node: NodeId): readonly string[] {
   return (isList(methods) ? methods : methods[kindOf(node)]) ?? [];
 }

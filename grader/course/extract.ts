@@ -1,28 +1,28 @@
 /**
- * Brings one hand-in into a folder of its own: out of the download's zip file, away from the files
- * of other students, and under the names that the student gave.
+ * Extracts one student's hand-in from the download into its own folder, and restores the original
+ * file names.
  */
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { Unpacker } from '../submission/unpack.ts';
 import { groupBy } from './group-by.ts';
-import type { HandIn, LooseFile } from './student.ts';
+import type { HandIn, UploadedFile } from './student.ts';
 
-export interface GatheredHandIn {
+export interface ExtractedHandIn {
   readonly folder: string;
-  /** Sentences about earlier uploads that were passed over. */
+  /** Notes about earlier uploads that were ignored. */
   readonly notes: readonly string[];
 }
 
 /** @param scratch an empty folder @throws {ZipError} */
-export async function gatherHandIn(
+export async function extractHandIn(
   handIn: Extract<HandIn, { type: 'folder' | 'files' }>,
   scratch: string,
-): Promise<GatheredHandIn> {
+): Promise<ExtractedHandIn> {
   const folder = join(scratch, 'hand-in');
   if (handIn.type === 'files') {
-    return { folder, notes: await gatherFiles(handIn.files, folder, join(scratch, 'uploads')) };
+    return { folder, notes: await extractFiles(handIn.files, folder, join(scratch, 'uploads')) };
   }
   const { path, inZip } = handIn.item;
   if (inZip === undefined) return { folder: path, notes: [] };
@@ -30,7 +30,7 @@ export async function gatherHandIn(
   return { folder, notes: [] };
 }
 
-async function gatherFiles(files: readonly LooseFile[], to: string, staging: string) {
+async function extractFiles(files: readonly UploadedFile[], to: string, staging: string) {
   const unpacker = new Unpacker();
   for (const folder of [to, staging]) mkdirSync(folder);
   const staged = files.map((file, i) => ({
@@ -60,8 +60,8 @@ async function gatherFiles(files: readonly LooseFile[], to: string, staging: str
     if (latest === undefined || /^\.*$/.test(name)) continue;
     renameSync(join(staging, latest.stagedName), join(to, name));
     if (earlier.length === 0) continue;
-    const passedOver = earlier.map((file) => file.name).join(', ');
-    notes.push(sanitizeLine(`The latest upload, ${latest.name}, was graded, not ${passedOver}.`));
+    const superseded = earlier.map((file) => file.name).join(', ');
+    notes.push(sanitizeLine(`The latest upload, ${latest.name}, was graded, not ${superseded}.`));
   }
   return notes;
 }
@@ -70,7 +70,7 @@ async function gatherFiles(files: readonly LooseFile[], to: string, staging: str
 const CANVAS_SUFFIX = /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\d+)$/;
 
 /** Removes the suffixes of Canvas, but not from a `phase-2.ts` that the student's code imports. */
-function originalName({ name, attachmentId }: LooseFile, code: string): string {
+function originalName({ name, attachmentId }: UploadedFile, code: string): string {
   if (attachmentId === undefined) return name;
   const { ext } = posix.parse(name);
   const isImported = (stem: string) =>

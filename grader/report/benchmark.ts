@@ -1,11 +1,11 @@
-/** Formats what a solution costs, beside the reference. */
-import type { Benchmark, Figures } from '../lab/benchmark.ts';
+/** Formats the benchmark results of a solution next to those of the reference. */
+import type { Benchmark, BenchmarkMetrics } from '../lab/benchmark.ts';
 
-export function figureLines(
+export function benchmarkLines(
   { operation, fault, reference }: Benchmark,
-  figures: Figures,
+  metrics: BenchmarkMetrics,
 ): string[] {
-  const rows: [label: string, name: keyof Figures, unit: string][] = [
+  const rows: [label: string, name: keyof BenchmarkMetrics, unit: string][] = [
     [`Messages for each ${operation}`, 'messages', ''],
     [`Fsyncs for each ${operation}`, 'fsyncs', ''],
     ['Latency (median)', 'latencyMs', ' ms'],
@@ -16,9 +16,9 @@ export function figureLines(
   return [
     line('Figures to beat (simulated; no points)', 'yours', 'reference'),
     ...rows
-      .filter(([, name]) => figures[name] || reference[name])
+      .filter(([, name]) => metrics[name] || reference[name])
       .map(([label, name, unit]) =>
-        line(`  ${label}`, `${figures[name]}${unit}`, `${reference[name]}${unit}`),
+        line(`  ${label}`, `${metrics[name]}${unit}`, `${reference[name]}${unit}`),
       ),
   ];
 }
