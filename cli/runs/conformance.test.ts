@@ -9,10 +9,10 @@ import { conformance as raft } from '../../labs/raft/checks/conformance.ts';
 import { checkConformance } from './conformance.ts';
 
 function sendAndDeliver(wire: WireMessage): TraceRecord[] {
-  const facts = { message: 0, method: wire.method, wire };
+  const details = { message: 0, method: wire.method, wire };
   return [
-    new TraceRecord(0, wire.from, { kind: 'send', ...facts }),
-    new TraceRecord(0, wire.to, { kind: 'deliver', ...facts }),
+    new TraceRecord(0, wire.from, { kind: 'send', ...details }),
+    new TraceRecord(0, wire.to, { kind: 'deliver', ...details }),
   ];
 }
 

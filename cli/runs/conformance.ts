@@ -80,8 +80,8 @@ export function deviationLines(deviation: Deviation, loaded: LoadedBundle): stri
 /**
  * A message's text already names its nodes. Spaces are added so that its JSON wraps between fields.
  */
-function eventLines({ atMs, node, text, facts }: TraceRecord): string[] {
-  const description = `${seconds(atMs)} ${facts.wire ? '' : `${node} `}${text.replaceAll(',"', ', "')}`;
+function eventLines({ atMs, node, text, details }: TraceRecord): string[] {
+  const description = `${seconds(atMs)} ${details.wire ? '' : `${node} `}${text.replaceAll(',"', ', "')}`;
   return wrap(truncate(sanitize(description), LINES_MAX * TEXT_COLUMNS), TEXT_COLUMNS);
 }
 
@@ -93,7 +93,7 @@ function locationsOf(
   { event, request }: Deviation,
   loaded: LoadedBundle,
 ): [label: string, locations: readonly string[]] {
-  const { stack, emitted, wire = request?.facts.wire } = event.facts;
+  const { stack, emitted, wire = request?.details.wire } = event.details;
   if (stack?.stack !== undefined) return ['Sent at', framesOf(loaded)(stack.stack)];
   if (emitted !== undefined) return ['Emitted at', callSitesOf(loaded, 'emit', emitted.name)];
   return ['Handled at', wire === undefined ? [] : callSitesOf(loaded, 'serve', wire.method)];

@@ -4,12 +4,12 @@ import type { TraceEvent } from '../../grader/trace/event.ts';
 import { TraceRecord } from '../../grader/trace/trace.ts';
 import { laneLines } from './lanes.ts';
 
-const line = (atMs: number, node: string | undefined, facts: TraceEvent) =>
-  new TraceRecord(atMs, node, facts);
+const line = (atMs: number, node: string | undefined, details: TraceEvent) =>
+  new TraceRecord(atMs, node, details);
 
 function message(
   atMs: number,
-  facts: { kind: 'send' | 'deliver' } | { kind: 'drop'; why: string },
+  details: { kind: 'send' | 'deliver' } | { kind: 'drop'; why: string },
   envelope: Pick<WireMessage, 'from' | 'to' | 'method'> & { kind?: 'reply' },
 ): TraceRecord {
   const wire = {
@@ -19,8 +19,8 @@ function message(
     args: {},
     sizeBytes: 10,
   } as const;
-  const node = facts.kind === 'send' ? envelope.from : envelope.to;
-  return line(atMs, node, { ...facts, wire, method: wire.method, message: 1 });
+  const node = details.kind === 'send' ? envelope.from : envelope.to;
+  return line(atMs, node, { ...details, wire, method: wire.method, message: 1 });
 }
 
 test('messages go from lane to lane, and what happens to a node is on its lane', () => {

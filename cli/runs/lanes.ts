@@ -58,10 +58,10 @@ export function laneLines(
 
 function drawArrow(
   lanes: string[],
-  { node = '', kind, facts }: TraceLine,
+  { node = '', kind, details }: TraceLine,
   columnOf: (node: string) => number,
 ) {
-  const from = facts.wire?.from ?? node;
+  const from = details.wire?.from ?? node;
   const [start, end] = [columnOf(from), columnOf(node)];
   if (start < 0 || start === end) {
     lanes[end] = '•';
@@ -75,8 +75,8 @@ function drawArrow(
 }
 
 /** A message is described by its name and summary, because its body would not fit. */
-function describeEvent({ kind, text, node, short, facts }: TraceLine): string {
-  const { wire } = facts;
+function describeEvent({ kind, text, node, short, details }: TraceLine): string {
+  const { wire } = details;
   if (wire !== undefined) {
     const parts = [formatMethod(wire), short, kind === 'drop' && 'is lost'];
     return sanitize(parts.filter(Boolean).join(' '));

@@ -50,9 +50,9 @@ it('when no event matches, the answer says so', () => {
 it('shows the lab’s summary of a message, and its whole body with --full', () => {
   const body = { term: 2, entries: [{ term: 1 }], leaderCommit: 5 };
   const wire = { kind: 'request', from: 'n1', to: 'n2', method: 'append', body } as const;
-  const facts = { kind: 'drop', why: 'cut', message: 1, method: 'append' } as const;
+  const details = { kind: 'drop', why: 'cut', message: 1, method: 'append' } as const;
   const message = Object.assign(
-    new TraceRecord(1, 'n2', { ...facts, wire: { ...wire, args: body, sizeBytes: 50 } }),
+    new TraceRecord(1, 'n2', { ...details, wire: { ...wire, args: body, sizeBytes: 50 } }),
     { short: 't2 +1 commit 5' },
   );
   expect(traceLines([message], {})).toEqual([

@@ -112,10 +112,11 @@ export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): st
     const time = `${isAfterGap ? GAP : ' '}${formatBareSeconds(event.atMs).padStart(8)}`;
     const head = `${time}  ${(event.node ?? '').padEnd(3)} ${event.kind.padEnd(8)} `;
     if (full) return head + fullTextOf(event);
-    const { short, facts } = event;
-    const { wire } = facts;
+    const { short, details } = event;
+    const { wire } = details;
     const isShort = wire !== undefined && short !== undefined;
-    const line = head + (isShort ? sanitize(formatMessage({ ...facts, wire }, short)) : event.text);
+    const line =
+      head + (isShort ? sanitize(formatMessage({ ...details, wire }, short)) : event.text);
     return truncate(line, COLUMNS);
   });
   const omittedCount = matching.length - printed.length;

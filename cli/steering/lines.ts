@@ -36,13 +36,13 @@ export function stateLines(view: SteeringView, messagesMax = Number.POSITIVE_INF
 }
 
 function nodeLines({ id, status, state, nextTimerMs, cutFrom }: NodeView): string[] {
-  const facts = [
+  const details = [
     ...(status === 'up' ? [] : [status]),
     ...state.map(([field, value]) => `${field}=${value}`),
     ...(cutFrom.length > 0 ? [`(cut off from ${cutFrom.join(',')})`] : []),
     ...(nextTimerMs === undefined ? [] : [`(timer in ${Math.ceil(nextTimerMs)} ms)`]),
   ];
-  return withLabel(`  ${id.padEnd(3)} `, facts.join(' ') || 'up');
+  return withLabel(`  ${id.padEnd(3)} `, details.join(' ') || 'up');
 }
 
 function messageLine(

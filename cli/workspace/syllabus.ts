@@ -68,14 +68,14 @@ export function syllabusLines(rows: readonly SyllabusRow[], { style }: Ui): stri
     const mark = row.earned === row.points ? '✓' : row.started ? '>' : ' ';
     const [title = '', ...more] = wrap(row.title, 78 - margin.length);
     const summary = wrap(row.summary, 78 - margin.length);
-    const facts = [`${formatProgress(row)}, ${formatHours(row.hours)}`];
-    if (row.buildsOn.length > 0) facts.push(`after ${row.buildsOn.join(', ')}`);
+    const details = [`${formatProgress(row)}, ${formatHours(row.hours)}`];
+    if (row.buildsOn.length > 0) details.push(`after ${row.buildsOn.join(', ')}`);
     return [
       ...(row.slug === outages[0]?.slug ? ['', 'Outages in miniature'] : []),
       ...(row.slug === firstCustomSlug ? ['', 'Labs of your own'] : []),
       `${mark} ${style.colours.bold(row.slug.padEnd(SLUG_COLUMNS))}${title}`,
       ...[...more, ...summary].map((line) => margin + line),
-      ...wrap(facts.join('; '), 80 - margin.length).map((line) => margin + line),
+      ...wrap(details.join('; '), 80 - margin.length).map((line) => margin + line),
     ];
   });
 }

@@ -24,7 +24,7 @@ test.each<[string, string, string[], unknown[]]>([
   ['a state after none', 'undefined', ['state = { a: 1 }'], [{ a: 1 }]],
 ])('a trace records a change of %s, once', async (_, first, steps, expected) => {
   const { trace } = await runOnce({ ...steppingNode(first, steps), keepTrace: true });
-  const changes = trace.flatMap(({ facts }) => facts.changes ?? []);
+  const changes = trace.flatMap(({ details }) => details.changes ?? []);
   expect(JSON.parse(JSON.stringify(changes))).toEqual(expected);
 });
 

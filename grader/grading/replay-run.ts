@@ -13,7 +13,7 @@ export interface TraceLine {
   /** Undefined for a cluster-wide event. */
   readonly node: string | undefined;
   readonly kind: EventKind;
-  readonly facts: TraceEvent;
+  readonly details: TraceEvent;
   /** A description that is safe to print. */
   readonly text: string;
   /** A short summary of the message, if its lab has a formatter for it. */
@@ -60,15 +60,15 @@ type MessageFormatters = NonNullable<SimulatedLab['messageFormatters']>;
 
 /** Wraps a trace line so that its text is sanitized lazily, because most lines are never read. */
 function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceLine {
-  const { atMs, node, kind, facts } = line;
-  const { wire } = facts;
+  const { atMs, node, kind, details } = line;
+  const { wire } = details;
   const format =
     wire && Object.hasOwn(formatters, wire.method) ? formatters[wire.method] : undefined;
   return {
     atMs,
     node,
     kind,
-    facts,
+    details,
     get text() {
       return sanitize(line.text);
     },

@@ -76,7 +76,9 @@ export interface RunEvent {
   readonly atMs: number;
   readonly node: NodeId | undefined;
   readonly kind: EventKind;
-  /** The event as data: `facts.wire?.method`. Read this instead of parsing `text`. */
+  /** The event as data: `details.wire?.method`. Read this instead of parsing `text`. */
+  readonly details: TraceEvent;
+  /** @deprecated Use `details`. */
   readonly facts: TraceEvent;
   /** A description for people. */
   readonly text: string;

@@ -14,11 +14,11 @@ export function whichLine({ method }: { readonly method?: string } = {}): Questi
   return question('line', (run) => {
     const sends = run
       .all('send')
-      .filter((e) => e.facts.wire?.kind === 'request' && run.locationsOf(e).length > 0)
-      .filter((e) => method === undefined || e.facts.method === method);
-    const methods = [...new Set(sends.map((e) => e.facts.method ?? ''))];
+      .filter((e) => e.details.wire?.kind === 'request' && run.locationsOf(e).length > 0)
+      .filter((e) => method === undefined || e.details.method === method);
+    const methods = [...new Set(sends.map((e) => e.details.method ?? ''))];
     const divergences = methods.flatMap((name) => {
-      const methodSends = sends.filter((e) => e.facts.method === name);
+      const methodSends = sends.filter((e) => e.details.method === name);
       return divergenceOf(run, methodSends) ?? [];
     });
     // The more call sites there are, the harder the answer is to guess.
@@ -65,7 +65,7 @@ function draftOf(
   const causeSentence = cause === undefined ? '' : ` The node was busy with ${citeEvent(cause)}.`;
   const fact = `#${send.number} was sent by way of ${formatLine(line)}.${causeSentence}`;
   const [sendingLine] = shared;
-  const { wire } = send.facts;
+  const { wire } = send.details;
   const message = `${citeEvent(send)}: ${formatBody(send)}.`;
   if (sendingLine === undefined || otherCandidates.length < 2) {
     const prompt =
@@ -102,7 +102,7 @@ const ROOT_KINDS = new Set(['timer', 'call', 'boot', 'restart', 'timeout']);
 export function causalChainOf(run: RunRecord, event: RunEvent): RunEvent[] {
   const chain = [event];
   for (let last: RunEvent | undefined = event; last !== undefined; ) {
-    if (last.kind === 'deliver') last = run.sendOf(last.facts.message ?? -1);
+    if (last.kind === 'deliver') last = run.sendOf(last.details.message ?? -1);
     else if (ROOT_KINDS.has(last.kind)) last = undefined;
     else last = run.causeOf(last);
     if (last === undefined || chain.length > 200) break;

@@ -76,7 +76,7 @@ const CLAIM_PATTERNS: readonly ClaimPattern[] = [
     kind: 'count',
     pattern: /(\d+) (\w+)(?: requests)? were sent/gi,
     check(run, [count, what = '']) {
-      const sends = run.all('send').filter(({ facts: { wire } }) => {
+      const sends = run.all('send').filter(({ details: { wire } }) => {
         return what === 'messages' || (wire?.kind === 'request' && wire.method === what);
       });
       return sends.length === Number(count) ? '' : `${sends.length} ${what} were sent`;
@@ -141,7 +141,7 @@ async function checkWithout(
   [a, b, never, time, unchanged]: readonly string[],
 ): Promise<string> {
   const [send, target] = [eventOf(run, a), eventOf(run, b)] as [RunEvent, RunEvent];
-  const { message } = send.facts;
+  const { message } = send.details;
   if (send.kind !== 'send' || message === undefined) return `#${a} is not the sending of a message`;
   const outcome = milestone(run, target).find(await run.rerun({ drop: [message] }));
   const holds =

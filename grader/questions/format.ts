@@ -12,8 +12,8 @@ export function citeEvent(event: RunEvent): string {
 }
 
 /** Describes an event without its number and time: `n1 sends n3 appendEntries`. */
-export function describeEvent({ kind, node = '', text, facts }: RunEvent): string {
-  const { wire } = facts;
+export function describeEvent({ kind, node = '', text, details }: RunEvent): string {
+  const { wire } = details;
   if (wire !== undefined) {
     const { from, to, method } = wire;
     const reply = wire.kind === 'reply';
@@ -24,7 +24,7 @@ export function describeEvent({ kind, node = '', text, facts }: RunEvent): strin
   }
   if (kind === 'timer') return `a timer of ${node} fires`;
   if (kind === 'emit')
-    return `${node} ${facts.emitted?.inWords ? '' : 'emits '}${truncateBody(text)}`;
+    return `${node} ${details.emitted?.inWords ? '' : 'emits '}${truncateBody(text)}`;
   if (kind === 'call') return `the workload calls ${truncateBody(text)} on ${node}`;
   if (kind === 'return') return `${truncateBody(text)} on ${node}`;
   if (kind === 'timeout') return `${text} on ${node}`;
@@ -33,7 +33,7 @@ export function describeEvent({ kind, node = '', text, facts }: RunEvent): strin
 }
 
 /** The body of an event's message as JSON, truncated to fit into a question. */
-export function formatBody({ facts: { wire } }: RunEvent): string {
+export function formatBody({ details: { wire } }: RunEvent): string {
   return truncateBody(JSON.stringify(wire?.body) ?? '');
 }
 

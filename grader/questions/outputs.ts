@@ -10,7 +10,7 @@ export interface Output<Value> {
 /** Returns all outputs with this name, in order. `Value` is their type in the lab's contract. */
 export function outputs<Value>(run: RunRecord, name: string): readonly Output<Value>[] {
   return run.all('emit').flatMap((event) => {
-    const { emitted } = event.facts;
+    const { emitted } = event.details;
     return emitted?.name === name ? [{ event, value: emitted.value as Value }] : [];
   });
 }

@@ -103,7 +103,7 @@ export class RecordedRun implements RunRecord {
   }
 
   sendOf(message: number): RunEvent | undefined {
-    return this.events.find((e) => e.kind === 'send' && e.facts.message === message);
+    return this.events.find((e) => e.kind === 'send' && e.details.message === message);
   }
 
   /** @deprecated Use `sendOf`. */
@@ -112,23 +112,23 @@ export class RecordedRun implements RunRecord {
   }
 
   arrival(send: RunEvent): RunEvent | undefined {
-    const { message } = send.facts;
-    return this.events.find((e) => e.kind === 'deliver' && e.facts.message === message);
+    const { message } = send.details;
+    return this.events.find((e) => e.kind === 'deliver' && e.details.message === message);
   }
 
-  causeOf({ facts: { cause } }: RunEvent): RunEvent | undefined {
+  causeOf({ details: { cause } }: RunEvent): RunEvent | undefined {
     const number = cause === undefined ? undefined : this.#numbers[cause];
     return number === undefined ? undefined : this.events[number - 1];
   }
 
   order(a: RunEvent, b: RunEvent): CausalOrder | undefined {
     this.#vectorClocks ??= new VectorClocks(
-      this.events.map(({ node, kind, facts: { message } }) => ({ node, kind, message })),
+      this.events.map(({ node, kind, details: { message } }) => ({ node, kind, message })),
     );
     return this.#vectorClocks.order(a.number - 1, b.number - 1);
   }
 
-  locationsOf({ facts: { stack } }: RunEvent): readonly string[] {
+  locationsOf({ details: { stack } }: RunEvent): readonly string[] {
     const { given } = this.#session.lab;
     const locations = this.#session.framesOf(stack?.stack ?? '');
     return locations.filter((location) => !given.some((file) => location.startsWith(`${file}:`)));
@@ -149,7 +149,7 @@ export class RecordedRun implements RunRecord {
       if ((this.#numbers[i] as number) > event) break;
       if (record.node !== node) continue;
       if (record.kind === 'crash') state = undefined;
-      else if (record.facts.changes) state = { ...state, ...record.facts.changes };
+      else if (record.details.changes) state = { ...state, ...record.details.changes };
     }
     return state;
   }
@@ -168,8 +168,8 @@ export class RecordedRun implements RunRecord {
     for (let i = traceIndex + 1; i < this.#trace.length; i++) {
       const record = this.#trace[i] as TraceRecord;
       // The state change is recorded after the sends, outputs and annotations of the event.
-      if (record.node === node && record.facts.changes) {
-        Object.assign(changes, record.facts.changes);
+      if (record.node === node && record.details.changes) {
+        Object.assign(changes, record.details.changes);
         break;
       }
       if (record.atMs !== event.atMs || STEP_START_KINDS.has(record.kind)) break;
@@ -219,7 +219,12 @@ class NumberedEvent implements RunEvent {
     return this.#record.text;
   }
 
+  /** @deprecated Use `details`. */
   get facts(): TraceEvent {
-    return this.#record.facts;
+    return this.details;
+  }
+
+  get details(): TraceEvent {
+    return this.#record.details;
   }
 }

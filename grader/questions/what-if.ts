@@ -47,7 +47,7 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionMaker {
       );
       const outcomes: { send: RunEvent; counterpart: RunEvent | undefined; text: string }[] = [];
       for (const send of sends.slice(-MESSAGES_TRIED)) {
-        const other = await run.rerun({ drop: [send.facts.message ?? 0] });
+        const other = await run.rerun({ drop: [send.details.message ?? 0] });
         const counterpart = target.find(other);
         outcomes.push({
           send,
@@ -97,7 +97,7 @@ function sendsBefore(run: RunRecord, targetEvent: RunEvent): RunEvent[] {
 const NEVER = 'not at all in this run';
 const describeUnchanged = (targetEvent: RunEvent) =>
   `as it did, at ${seconds(targetEvent.atMs)}: the other messages were enough`;
-const describeTimeout = ({ atMs }: RunEvent, { facts: { wire } }: RunEvent) =>
+const describeTimeout = ({ atMs }: RunEvent, { details: { wire } }: RunEvent) =>
   `at ${seconds(atMs + 1000)}, set off by this: ${wire?.method} to ${wire?.kind === 'reply' ? wire.from : wire?.to} times out`;
 
 function describeOutcome(
@@ -140,14 +140,14 @@ export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
       const [request, reply] = messagesOf(run, call, answer);
       const lost = lose === 'request' ? request : reply;
       if (call === undefined || lost === undefined) continue;
-      const other = await run.rerun({ drop: [lost.facts.message ?? 0] });
+      const other = await run.rerun({ drop: [lost.details.message ?? 0] });
       const counterpart = other
         .all('return', answer.node)
-        .find(({ facts }) => facts.call === answer.facts.call);
+        .find(({ details }) => details.call === answer.details.call);
       const describe = (event: RunEvent | undefined) =>
         event === undefined
           ? 'nothing, for as long as this run lasts'
-          : answerWords(event.facts.answered?.value);
+          : answerWords(event.details.answered?.value);
       return {
         text: `${citeEvent(call)}; it resolves to ${describe(answer)} at ${seconds(answer.atMs)}. What would it resolve to if this message were lost: ${citeEvent(lost)}?`,
         fact: `Run again without #${lost.number}: it resolves to ${describe(counterpart)}${counterpart === undefined ? '' : ` at ${seconds(counterpart.atMs)}`}.`,
@@ -166,7 +166,9 @@ export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
 export function callOf(run: RunRecord, answer: RunEvent): RunEvent | undefined {
   return run
     .all('call', answer.node)
-    .findLast((event) => event.facts.call === answer.facts.call && event.number < answer.number);
+    .findLast(
+      (event) => event.details.call === answer.details.call && event.number < answer.number,
+    );
 }
 
 /** The request and the reply of a call that took exactly one RPC; otherwise an empty list. */
@@ -174,9 +176,9 @@ function messagesOf(run: RunRecord, call: RunEvent | undefined, answer: RunEvent
   if (call === undefined) return [];
   const between = run.all('send').filter((e) => e.number > call.number && e.number < answer.number);
   const arrived = run.causeOf(answer);
-  const reply = arrived?.kind === 'deliver' ? run.sendOf(arrived.facts.message ?? -1) : undefined;
+  const reply = arrived?.kind === 'deliver' ? run.sendOf(arrived.details.message ?? -1) : undefined;
   const callerSends = between.filter((e) => e.node === answer.node);
-  const requests = callerSends.filter((e) => e.facts.method === reply?.facts.method);
+  const requests = callerSends.filter((e) => e.details.method === reply?.details.method);
   const [request] = requests;
   if (request === undefined || requests.length !== 1 || reply === undefined) return [];
   const arrival = run.arrival(request);

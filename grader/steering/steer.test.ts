@@ -249,7 +249,7 @@ test('steering begins just before any event of a run, with its messages in fligh
   const [scenario] = session.lab.parts[0]?.scenarios ?? [];
   const { trace } = await session.run(scenario ?? expect.fail(), 1, { keepTrace: true });
   const deliveries = [...trace.entries()].filter(([, { kind }]) => kind === 'deliver');
-  for (const [event, { atMs, facts }] of deliveries.filter((_, i) => i % 9 === 0)) {
+  for (const [event, { atMs, details }] of deliveries.filter((_, i) => i % 9 === 0)) {
     const start = await startSteering(session, { scenario: 'A1', seed: 1, event });
     const { view, run } = await steer(
       session,
@@ -263,7 +263,7 @@ test('steering begins just before any event of a run, with its messages in fligh
     expect(before(run.trace)).toEqual(before(trace));
     expect(view.nowMs).toBe(atMs);
     expect(view.messages.map(({ address }) => address)).toContainEqual(
-      expect.objectContaining({ from: facts.wire?.from, to: facts.wire?.to }),
+      expect.objectContaining({ from: details.wire?.from, to: details.wire?.to }),
     );
   }
   expect(deliveries.length).toBeGreaterThan(18);

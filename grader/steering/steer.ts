@@ -88,9 +88,9 @@ function outcomeOf({ finding, undecided }: SeedResult, playback: Playback | unde
 /** States come from the trace, because no code of a node may be called after its run has ended. */
 function statesOf(trace: readonly TraceRecord[]): Map<NodeId, object> {
   const states = new Map<NodeId, object>();
-  for (const { node = '', facts } of trace) {
-    if (facts.kind === 'crash') states.delete(node);
-    else if (facts.changes) states.set(node, { ...states.get(node), ...facts.changes });
+  for (const { node = '', details } of trace) {
+    if (details.kind === 'crash') states.delete(node);
+    else if (details.changes) states.set(node, { ...states.get(node), ...details.changes });
   }
   return states;
 }

@@ -50,16 +50,16 @@ export function instrument(source: string, sites: readonly (ProbeSite | undefine
 
 /** The ids of the probes that a trace shows; undefined if a log was full, and may lack some. */
 export function probesIn(
-  trace: readonly Pick<TraceRecord, 'node' | 'facts'>[],
+  trace: readonly Pick<TraceRecord, 'node' | 'details'>[],
 ): number[] | undefined {
   const lineCounts = new Map<string | undefined, number>();
   const ids: number[] = [];
-  for (const { node, facts } of trace) {
-    if (facts.kind !== 'log') continue;
+  for (const { node, details } of trace) {
+    if (details.kind !== 'log') continue;
     const lineCount = (lineCounts.get(node) ?? 0) + 1;
     if (lineCount >= LOG_LINES_MAX) return undefined;
     lineCounts.set(node, lineCount);
-    if (facts.words.startsWith(PROBE)) ids.push(Number(facts.words.slice(PROBE.length)));
+    if (details.words.startsWith(PROBE)) ids.push(Number(details.words.slice(PROBE.length)));
   }
   return ids;
 }

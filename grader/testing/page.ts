@@ -70,8 +70,8 @@ const TRACE: readonly TraceLine[] = [
   at(230, undefined, { kind: 'note', words: 'the scenario reads once more' }),
 ];
 
-function at(atMs: number, node: string | undefined, facts: TraceEvent): TraceLine {
-  return new TraceRecord(atMs, node, facts);
+function at(atMs: number, node: string | undefined, details: TraceEvent): TraceLine {
+  return new TraceRecord(atMs, node, details);
 }
 
 function change(atMs: number, node: string, changes: Record<string, unknown>): TraceLine {
@@ -122,7 +122,7 @@ export function samplePage(): RunPageOptions {
 export function samplePicture(): StatePicture<Grid> {
   const texts = new Map<string, string>();
   return {
-    update({ node = '', facts: { kind } }) {
+    update({ node = '', details: { kind } }) {
       if (kind !== 'boot' && kind !== 'restart' && kind !== 'crash') return false;
       texts.set(node, kind === 'crash' ? '<b>down</b>' : 'up');
       return true;

@@ -23,7 +23,7 @@ export function beginningsOf(records: readonly TraceRecord[], end: TraceRecord):
 function beginningsOfAnnotation(records: readonly TraceRecord[], end: TraceRecord): TraceRecord[] {
   const affirmed = end.text.replace(' no longer ', ' ');
   const negated = earlierThan(records, end).findLast(
-    ({ kind, facts }) => kind === 'note' && facts.words === affirmed,
+    ({ kind, details }) => kind === 'note' && details.words === affirmed,
   );
   if (negated !== undefined && affirmed !== end.text) return [negated];
   const beginnings = records
@@ -39,11 +39,13 @@ function faultsEndedBy(records: readonly TraceRecord[], end: TraceRecord): Trace
     const kind = end.kind === 'restart' ? 'crash' : 'pause';
     return earlier.filter((record) => record.kind === kind && record.node === end.node).slice(-1);
   }
-  if (end.facts.fault?.do !== 'mend') return [];
-  const changes = earlier.filter(({ facts }) => facts.cuts !== undefined);
-  const healedLinks = (changes.at(-1)?.facts.cuts ?? []).filter((link) => !isCut(link, end.facts));
+  if (end.details.fault?.do !== 'mend') return [];
+  const changes = earlier.filter(({ details }) => details.cuts !== undefined);
+  const healedLinks = (changes.at(-1)?.details.cuts ?? []).filter(
+    (link) => !isCut(link, end.details),
+  );
   return healedLinks.flatMap(
-    (link) => changes[changes.findLastIndex(({ facts }) => !isCut(link, facts)) + 1] ?? [],
+    (link) => changes[changes.findLastIndex(({ details }) => !isCut(link, details)) + 1] ?? [],
   );
 }
 
@@ -51,8 +53,8 @@ const isCut = (link: string, { cuts = [] }: TraceEvent) => cuts.includes(link);
 
 /** The annotation that describes a fault, if any: the nearest of its instant, preferably before it. */
 function annotationOf(records: readonly TraceRecord[], fault: TraceRecord): TraceRecord[] {
-  const annotates = ({ kind, atMs, facts }: TraceRecord) =>
-    kind === 'note' && atMs === fault.atMs && facts.tells;
+  const annotates = ({ kind, atMs, details }: TraceRecord) =>
+    kind === 'note' && atMs === fault.atMs && details.tells;
   const annotation = earlierThan(records, fault).findLast(annotates) ?? records.find(annotates);
   return annotation === undefined ? [] : [annotation];
 }

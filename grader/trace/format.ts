@@ -84,9 +84,15 @@ export const withSortedGroups = (words: string) =>
   );
 
 /** Describes an event without truncating its message, output or state change. */
-export function formatEventInFull({ facts, text }: { facts: TraceEvent; text: string }): string {
-  const mayBeTruncated = facts.wire || facts.changes || facts.emitted?.inWords === false;
-  return mayBeTruncated ? formatEvent(facts, {}, toJson) : text;
+export function formatEventInFull({
+  details,
+  text,
+}: {
+  details: TraceEvent;
+  text: string;
+}): string {
+  const mayBeTruncated = details.wire || details.changes || details.emitted?.inWords === false;
+  return mayBeTruncated ? formatEvent(details, {}, toJson) : text;
 }
 
 /** Describes an event that happened to several nodes at once: `crash`, `are paused`. */

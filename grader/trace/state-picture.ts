@@ -10,7 +10,7 @@ export interface StatePicture<Drawn extends Picture = Picture> {
   /** Called before the first event of a run that fails, so that the picture can show what broke. */
   focusOn?(finding: Finding): void;
   /** Takes the next event, and returns whether the picture may have changed. */
-  update(record: Pick<TraceRecord, 'atMs' | 'node' | 'facts'>): boolean;
+  update(record: Pick<TraceRecord, 'atMs' | 'node' | 'details'>): boolean;
   draw(): Drawn;
 }
 

@@ -4,8 +4,8 @@ import type { FaultCall, TraceEvent } from './event.ts';
 import { storyOf } from './story.ts';
 import { TraceRecord } from './trace.ts';
 
-const record = (atMs: number, node: string | undefined, facts: TraceEvent) =>
-  new TraceRecord(atMs, node, facts);
+const record = (atMs: number, node: string | undefined, details: TraceEvent) =>
+  new TraceRecord(atMs, node, details);
 const crash = (lostOperations = 0) => ({ kind: 'crash', lostOperations, undoneNames: [] }) as const;
 const fault = (words: string, args: FaultCall) => ({ kind: 'fault', words, fault: args }) as const;
 const cut = (from: string, to: string) => fault(`cut ${from} → ${to}`, { do: 'cut', from, to });

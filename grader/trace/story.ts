@@ -77,7 +77,9 @@ export function storyOf(
   const highlightedNodes = hasManyNodes ? inEvidence : new Set();
   const hasOutputs = records.some(({ kind, node = '' }) => kind === 'emit' && inEvidence.has(node));
   const isAboutClients = inEvidence.size > 0 && !hasOutputs;
-  const annotatedTimesMs = new Set(records.flatMap(({ facts, atMs }) => (facts.tells ? atMs : [])));
+  const annotatedTimesMs = new Set(
+    records.flatMap(({ details, atMs }) => (details.tells ? atMs : [])),
+  );
   const isRedundant = ({ kind, atMs }: TraceRecord) =>
     (hasDiagnosis && FREQUENT_KINDS.has(kind)) ||
     (REPLACEABLE_KINDS.has(kind) && annotatedTimesMs.has(atMs)) ||
@@ -98,7 +100,7 @@ export function storyOf(
       nodesInvolvedIn(record, allNodes).some((node) => highlightedNodes.has(node));
     const isOtherNode = highlightedNodes.size > 0 && record.node !== undefined && !isNamed;
     const adjustment = isNamed ? NAMED_NODE_BONUS : isOtherNode ? OTHER_NODE_PENALTY : 0;
-    return { record, merged, i, isNamed, weight: weightOf(record.facts) + adjustment };
+    return { record, merged, i, isNamed, weight: weightOf(record.details) + adjustment };
   });
   const ofKinds = (...kinds: string[]) =>
     candidates.filter(({ record }) => kinds.includes(record.kind));
@@ -140,11 +142,11 @@ const FREQUENT_KINDS = new Set(['emit', 'drop', 'timeout']);
  * Whether an event may appear. Losses and timeouts count only for clients that the evidence names.
  */
 function isRelevant(
-  { kind, node = '', facts }: TraceRecord,
+  { kind, node = '', details }: TraceRecord,
   inEvidence: ReadonlySet<string>,
 ): boolean {
-  if (kind !== 'drop' && kind !== 'timeout') return weightOf(facts) > 0;
-  const ends = facts.wire === undefined ? [node] : [facts.wire.from, facts.wire.to];
+  if (kind !== 'drop' && kind !== 'timeout') return weightOf(details) > 0;
+  const ends = details.wire === undefined ? [node] : [details.wire.from, details.wire.to];
   return ends.some((end) => end.startsWith('c') && inEvidence.has(end));
 }
 
@@ -163,12 +165,12 @@ function weightOf({ kind, role, clock }: TraceEvent): number {
 
 /** Returns those of `names` that an event involves. */
 export function nodesInvolvedIn(
-  { node, facts }: Pick<TraceRecord, 'node' | 'facts'>,
+  { node, details }: Pick<TraceRecord, 'node' | 'details'>,
   names: ReadonlySet<string>,
 ): string[] {
   if (node !== undefined) return [node];
-  if (facts.fault !== undefined) return namesAmong(facts.fault, names);
-  return facts.words === undefined ? [] : nodesMentionedIn(facts.words, names);
+  if (details.fault !== undefined) return namesAmong(details.fault, names);
+  return details.words === undefined ? [] : nodesMentionedIn(details.words, names);
 }
 
 /** Returns those of `names` that occur in the arguments of a fault, at any depth. */
@@ -208,26 +210,26 @@ const MERGEABLE_KINDS = new Set(['crash', 'restart', 'pause']);
 const LINK_FAULTS = new Set(['cut', 'mend']);
 
 /** The key by which simultaneous events are merged, or undefined if this one is never merged. */
-function mergeKeyOf({ kind, facts }: TraceRecord): string | undefined {
-  if (MERGEABLE_KINDS.has(kind)) return JSON.stringify(facts);
-  return facts.fault && LINK_FAULTS.has(facts.fault.do) ? facts.fault.do : undefined;
+function mergeKeyOf({ kind, details }: TraceRecord): string | undefined {
+  if (MERGEABLE_KINDS.has(kind)) return JSON.stringify(details);
+  return details.fault && LINK_FAULTS.has(details.fault.do) ? details.fault.do : undefined;
 }
 
 function describeMerged(
-  { node, text, facts }: TraceRecord,
+  { node, text, details }: TraceRecord,
   merged: readonly TraceRecord[],
 ): string {
-  const { wire } = facts;
+  const { wire } = details;
   if (wire !== undefined)
-    return `${formatRoute(wire)} ${formatMethod(wire)}${formatArrival(facts)}`;
+    return `${formatRoute(wire)} ${formatMethod(wire)}${formatArrival(details)}`;
   if (node === undefined) return [text, ...merged.map(formatLink).map(withSortedGroups)].join(', ');
   if (merged.length === 0) return `${node} ${text}`;
   const nodes = sortNodes([node, ...merged.flatMap((other) => other.node ?? [])]);
-  return `${nodes} ${formatGroupEvent(facts)}`;
+  return `${nodes} ${formatGroupEvent(details)}`;
 }
 
 /** Formats a further link of a merged cut or repair: `n2 → n1`. */
-const formatLink = ({ facts: { fault } }: TraceRecord) =>
+const formatLink = ({ details: { fault } }: TraceRecord) =>
   `${describeGroup(fault?.from as string)} → ${describeGroup(fault?.to as string)}`;
 
 function shorten(text: string): string {

@@ -23,7 +23,7 @@ test('a long trace gives all its events in order, also when it is read meanwhile
     trace.store(i, node, { kind: 'log', words });
     if (i === 700) expect(trace.records).toHaveLength(701);
   }
-  expect(trace.records.map(({ atMs, node, facts }) => [atMs, node, facts.words])).toEqual(all);
+  expect(trace.records.map(({ atMs, node, details }) => [atMs, node, details.words])).toEqual(all);
 });
 
 const wire = { kind: 'reply', from: 'n1', to: 'n2', method: 'fetch shard' } as const;

@@ -12,29 +12,34 @@ export class TraceRecord {
   readonly atMs: number;
   /** The node on which it happened, or undefined for a cluster-wide event. */
   readonly node: string | undefined;
-  readonly facts: TraceEvent;
+  readonly details: TraceEvent;
   readonly #outputFormatters: OutputFormatters;
   #text: string | undefined;
 
   constructor(
     atMs: number,
     node: string | undefined,
-    facts: TraceEvent,
+    details: TraceEvent,
     outputFormatters: OutputFormatters = {},
   ) {
     this.atMs = atMs;
     this.node = node;
-    this.facts = facts;
+    this.details = details;
     this.#outputFormatters = outputFormatters;
   }
 
-  get kind(): EventKind {
-    return this.facts.kind;
+  /** @deprecated Use `details`. */
+  get facts(): TraceEvent {
+    return this.details;
   }
 
-  /** A description for people. Code should read `facts` instead. */
+  get kind(): EventKind {
+    return this.details.kind;
+  }
+
+  /** A description for people. Code should read `details` instead. */
   get text(): string {
-    this.#text ??= formatEvent(this.facts, this.#outputFormatters);
+    this.#text ??= formatEvent(this.details, this.#outputFormatters);
     return this.#text;
   }
 }
@@ -49,7 +54,7 @@ const FIELDS = 6;
 /** Builds an event from three values. */
 export type EventFactory<A, B, C> = (a: A, b: B, c: C) => TraceEvent;
 
-const identity = (facts: TraceEvent) => facts;
+const identity = (details: TraceEvent) => details;
 
 export class TraceBuffer {
   readonly isRecording: boolean;
@@ -73,8 +78,8 @@ export class TraceBuffer {
   }
 
   /** Stores an event. Call it only if `isRecording`. */
-  store(atUs: number, node: string | undefined, facts: TraceEvent): void {
-    this.storeParts(atUs, node, identity, facts, undefined, undefined);
+  store(atUs: number, node: string | undefined, details: TraceEvent): void {
+    this.storeParts(atUs, node, identity, details, undefined, undefined);
   }
 
   /**
@@ -108,10 +113,10 @@ export class TraceBuffer {
       const page = this.#pages[Math.floor(i / PAGE_EVENTS)] as unknown[];
       const at = FIELDS * (i % PAGE_EVENTS);
       const make = page[at + 2] as EventFactory<unknown, unknown, unknown>;
-      const facts = make(page[at + 3], page[at + 4], page[at + 5]);
+      const details = make(page[at + 3], page[at + 4], page[at + 5]);
       const node = page[at + 1] as string | undefined;
       this.#records.push(
-        new TraceRecord((page[at] as number) / 1000, node, facts, this.#outputFormatters),
+        new TraceRecord((page[at] as number) / 1000, node, details, this.#outputFormatters),
       );
     }
     return this.#records;

@@ -195,7 +195,7 @@ export interface NamesLike<State> extends Mergeable<State> {
  * Tells an account that it has lost a name for good. It is called once for each loss, by the leader
  * that had given the name, while it merges the state from which it learns of another owner.
  */
-export type Lost = (name: string, account: string) => void;
+export type OnNameLost = (name: string, account: string) => void;
 
 // ── What the given programs report ───────────────────────────────────────────────────────────────
 
@@ -248,3 +248,6 @@ export const SPREAD_MS = PROPAGATION_MS;
 
 /** @deprecated Use {@link MESSAGE_DELAY_MS_MAX}. */
 export const LATEST_MESSAGE_MS = MESSAGE_DELAY_MS_MAX;
+
+/** @deprecated Use {@link OnNameLost}. */
+export type Lost = OnNameLost;

@@ -11,8 +11,8 @@ const INSTANTS_MAX = 12;
 const COLOURS = { call: 1, request: 0, fsync: 3, fault: 2 };
 
 type TraceRecord = Parameters<StatePicture['update']>[0];
-type Wire = NonNullable<TraceRecord['facts']['wire']>;
-type Call = NonNullable<TraceRecord['facts']['called']>;
+type Wire = NonNullable<TraceRecord['details']['wire']>;
+type Call = NonNullable<TraceRecord['details']['called']>;
 
 export interface CallsPictureOptions {
   /** @default `method(arguments)` */
@@ -52,7 +52,7 @@ class CallsPicture implements StatePicture<Bars> {
     this.#formatResult = formatResult;
   }
 
-  update({ atMs, node, facts }: TraceRecord): boolean {
+  update({ atMs, node, details }: TraceRecord): boolean {
     this.#timesMs.push(atMs);
     if (node === undefined) return false;
     this.#nodes.add(node);
@@ -61,25 +61,25 @@ class CallsPicture implements StatePicture<Bars> {
       this.#bars.push(bar);
       return bar;
     };
-    switch (facts.kind) {
+    switch (details.kind) {
       case 'call':
-        if (facts.call === undefined) return false;
+        if (details.call === undefined) return false;
         this.#calls.set(
-          `${node} ${facts.call}`,
-          begin(this.#formatCall(facts.called), COLOURS.call),
+          `${node} ${details.call}`,
+          begin(this.#formatCall(details.called), COLOURS.call),
         );
         return true;
       case 'return': {
-        const { ok, value } = facts.answered;
+        const { ok, value } = details.answered;
         const outcome = ok ? this.#formatResult(value) : 'rejects';
-        end(this.#calls.get(`${node} ${facts.call}`), { atMs, outcome, style: 'solid' });
-        return this.#calls.delete(`${node} ${facts.call}`);
+        end(this.#calls.get(`${node} ${details.call}`), { atMs, outcome, style: 'solid' });
+        return this.#calls.delete(`${node} ${details.call}`);
       }
       case 'send':
       case 'deliver': {
-        const { wire } = facts;
-        if (wire.kind === 'reply') return this.#onReply(facts.kind, wire, atMs);
-        if (facts.kind === 'send')
+        const { wire } = details;
+        if (wire.kind === 'reply') return this.#onReply(details.kind, wire, atMs);
+        if (details.kind === 'send')
           this.#attempts.push({ wire, bar: begin(wire.method, COLOURS.request) });
         else
           this.#handlers.push({
@@ -89,17 +89,17 @@ class CallsPicture implements StatePicture<Bars> {
         return true;
       }
       case 'drop':
-        if (facts.wire !== undefined) this.#onLoss(facts.wire);
+        if (details.wire !== undefined) this.#onLoss(details.wire);
         return false;
       case 'timeout':
-        return this.#onTimeout(node, facts.unanswered, atMs);
+        return this.#onTimeout(node, details.unanswered, atMs);
       case 'disk': {
         // A disk does one thing at a time.
-        const askedMs = this.#timesMs[facts.cause ?? -1] ?? atMs;
+        const askedMs = this.#timesMs[details.cause ?? -1] ?? atMs;
         const fromMs = Math.max(askedMs, this.#diskIdleMs.get(node) ?? 0);
         this.#diskIdleMs.set(node, atMs);
-        if (facts.request.kind !== 'fsync') return false;
-        const outcome = facts.error === '' ? undefined : 'fails';
+        if (details.request.kind !== 'fsync') return false;
+        const outcome = details.error === '' ? undefined : 'fails';
         end(begin('fsync', COLOURS.fsync, fromMs), {
           atMs,
           outcome,

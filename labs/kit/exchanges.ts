@@ -24,8 +24,8 @@ export const LATE_MS = 150;
 export function exchangesOf(trace: Trace, isWanted: (method: string) => boolean): Exchange[] {
   const exchanges: Exchange[] = [];
   const byMessage = new Map<number | undefined, Exchange>();
-  for (const { atMs, kind, facts } of trace) {
-    const { wire, message } = facts;
+  for (const { atMs, kind, details } of trace) {
+    const { wire, message } = details;
     if (wire === undefined || !isWanted(wire.method)) continue;
     const { from, to, method, args, body } = wire;
     const existing = byMessage.get(message);

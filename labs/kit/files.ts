@@ -1,7 +1,7 @@
 /** For diagnoses: finds disk operations before a crash that are unsafe in any file format. */
 import type { Trace } from './exchanges.ts';
 
-export type DiskRequest = NonNullable<Trace[number]['facts']['request']>;
+export type DiskRequest = NonNullable<Trace[number]['details']['request']>;
 
 /**
  * Returns a question for the student if a crash can corrupt the last replacement of a file.

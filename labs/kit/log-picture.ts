@@ -71,11 +71,11 @@ export class LogPicture<State> implements StatePicture<Grid> {
     this.#protocol = protocol;
   }
 
-  update({ node, facts }: Pick<TraceRecord, 'node' | 'facts'>): boolean {
+  update({ node, details }: Pick<TraceRecord, 'node' | 'details'>): boolean {
     if (node === undefined) return false;
     const log = this.#logs.get(node) ?? new Log<State>();
     this.#logs.set(node, log);
-    const { kind, wire, changes, called } = facts;
+    const { kind, wire, changes, called } = details;
     if (changes !== undefined) return this.#change(log, changes as Partial<State>);
     if (kind === 'crash' || kind === 'restart') {
       log.isDown = kind === 'crash';

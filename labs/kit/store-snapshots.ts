@@ -21,7 +21,7 @@ function embeddedStates(json: string): object[] {
  * `keys: 4, such as …; sessions: none`.
  */
 export function describeSnapshot(trace: Trace, node: NodeId): string {
-  const strings = trace.flatMap(({ node: eventNode, kind, facts: { request, wire } }) => {
+  const strings = trace.flatMap(({ node: eventNode, kind, details: { request, wire } }) => {
     if (eventNode !== node) return [];
     if (kind === 'deliver' && wire?.method === 'installSnapshot') return JSON.stringify(wire.body);
     return request?.kind === 'write' ? request.data : [];

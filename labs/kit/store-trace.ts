@@ -66,11 +66,11 @@ function extractAppliedSteps(
   /** The entries by group and index, as the latest leader sent them. */
   const sentEntries = new Map<string, { term: number; command: unknown }>();
   const appliedSlots = new Set<string>();
-  for (const { atMs, node = '', kind, facts } of trace) {
+  for (const { atMs, node = '', kind, details } of trace) {
     const slotOf = (index: number) => `${node[0]}${index}`;
     if (kind === 'restart') lastSteps.delete(node);
-    if (kind === 'send' && facts.method === 'appendEntries' && facts.wire.kind === 'request') {
-      const { term, prevLogIndex, entries } = facts.wire.body as {
+    if (kind === 'send' && details.method === 'appendEntries' && details.wire.kind === 'request') {
+      const { term, prevLogIndex, entries } = details.wire.body as {
         term: number;
         prevLogIndex: number;
         entries: { command: string }[];
@@ -81,8 +81,8 @@ function extractAppliedSteps(
           sentEntries.set(slot, { term, command: decode(command, atMs) });
       }
     }
-    if (facts.emitted === undefined) continue;
-    const { index, digest, num } = facts.emitted.value as {
+    if (details.emitted === undefined) continue;
+    const { index, digest, num } = details.emitted.value as {
       index: number;
       digest?: number;
       num: number;
@@ -103,13 +103,13 @@ function extractCalls(trace: Trace): ClientCall[] {
   const returns = new Map(
     trace
       .filter(({ kind }) => kind === 'return')
-      .map((event) => [`${event.node} ${event.facts.call}`, event]),
+      .map((event) => [`${event.node} ${event.details.call}`, event]),
   );
-  return trace.flatMap(({ atMs, node: client, facts: { called, call } }) => {
+  return trace.flatMap(({ atMs, node: client, details: { called, call } }) => {
     if (called === undefined || !client?.startsWith('c')) return [];
     const end = returns.get(`${client} ${call}`);
     const returnAtMs = end?.atMs ?? Number.POSITIVE_INFINITY;
-    return { client, ...called, atMs, returnAtMs, value: end?.facts.answered?.value };
+    return { client, ...called, atMs, returnAtMs, value: end?.details.answered?.value };
   });
 }
 
@@ -151,7 +151,7 @@ export class StoreTrace {
       this.exchanges.filter(({ arrivedMs = Number.POSITIVE_INFINITY }) => arrivedMs <= atMs);
     this.applied = extractAppliedSteps(trace, (text, atMs) => decode(text, arrivedBy(atMs)));
     this.#oks = trace.filter(
-      ({ kind, facts: { wire } }) =>
+      ({ kind, details: { wire } }) =>
         kind === 'deliver' && wire?.kind === 'reply' && isOkBody(wire.body),
     );
     this.entries = this.applied.filter(({ isFirst }) => isFirst);

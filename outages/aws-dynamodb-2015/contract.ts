@@ -58,7 +58,7 @@ export interface Server {
 export type Reason = 'period' | 'network-is-back';
 
 /** A question, as `Admission` in `admit.ts` sees it. */
-export interface Question {
+export interface MetadataRequest {
   readonly from: NodeId;
   /** On the clock of the metadata service, as `Date.now()`. */
   readonly arrivedAtMs: number;
@@ -90,3 +90,6 @@ export type Trigger = readonly FaultEvent[];
 
 /** @deprecated Use {@link FaultEvent}. */
 export type Disturbance = FaultEvent;
+
+/** @deprecated Use {@link MetadataRequest}. */
+export type Question = MetadataRequest;

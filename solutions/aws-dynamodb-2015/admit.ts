@@ -3,12 +3,12 @@
  * so expired requests are dropped. That also bounds the queue to what can be answered in time,
  * whatever an answer costs.
  */
-import type { Question } from './contract.ts';
+import type { MetadataRequest } from './contract.ts';
 
 /** The time reserved for computing the answer, and for sending it back. */
 const ANSWER_MS = 350;
 
-export class Admission<Q extends Question> {
+export class Admission<Q extends MetadataRequest> {
   readonly #queue: Q[] = [];
 
   offer(question: Q): void {

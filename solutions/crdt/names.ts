@@ -2,7 +2,7 @@
  * Unique account names. If two leaders give out the same name, the leader with the smaller id wins.
  * Any rule would do, as long as all leaders apply it to the same facts.
  */
-import type { Lost, NamesLike } from './contract.ts';
+import type { NamesLike, OnNameLost } from './contract.ts';
 
 interface Owner {
   readonly account: string;
@@ -14,10 +14,10 @@ type State = Readonly<Record<string, Owner>>;
 
 export default class Names implements NamesLike<State> {
   readonly #leader: string;
-  readonly #lost: Lost;
+  readonly #lost: OnNameLost;
   readonly #owners = new Map<string, Owner>();
 
-  constructor(leader: string, lost: Lost) {
+  constructor(leader: string, lost: OnNameLost) {
     this.#leader = leader;
     this.#lost = lost;
   }

@@ -43,8 +43,8 @@ test.for([SOLUTION, ...leaderlessVariants])(
   LONG,
   async ({ edit }) => {
     for (const trace of await tracesOf(leaderless, edit)) {
-      const put = trace.find(({ facts }) => facts.called?.method === 'put');
-      const key = String(put?.facts.called?.args[0]);
+      const put = trace.find(({ details }) => details.called?.method === 'put');
+      const key = String(put?.details.called?.args[0]);
       const changes = changesOf(trace, key);
       expect(changes.length).toBeGreaterThan(0);
       expect(firstWrongRow(trace, { key, changes, named: [] })?.lookAt).toBeUndefined();

@@ -96,7 +96,7 @@ test.each(['raft', 'replicated-kv'])(
       const picture: StatePicture = lab.statePicture();
       const applied = new Map<string, number | undefined>();
       for (const record of trace) {
-        const { emitted } = record.facts;
+        const { emitted } = record.details;
         if (emitted?.name === 'apply') {
           const { index, term, epoch } = emitted.value as Record<string, number>;
           applied.set(`${record.node} ${index}`, term ?? epoch);

@@ -83,10 +83,10 @@ test('a what-if answer is the same when the change is made in another way', {
       lab.parts.flatMap((part) => part.scenarios).find((s) => s.id === id) as Scenario;
     // Drop the message with a filter on its sender and content, instead of by its number.
     const run = await RecordedRun.of(session, scenarioOf('B4'), 1);
-    const lost = run.events[lostNumber - 1]?.facts.wire;
+    const lost = run.events[lostNumber - 1]?.details.wire;
     const sameBefore = run
       .all('send')
-      .filter(({ number, facts }) => number < lostNumber && isSame(facts.wire, lost)).length;
+      .filter(({ number, details }) => number < lostNumber && isSame(details.wire, lost)).length;
     let seen = 0;
     const filtered = await run.rerun({
       before: (cluster) => {

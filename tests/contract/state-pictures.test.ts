@@ -99,7 +99,7 @@ test.each(['B4', 'B7', 'D2', 'E2'])(
     let [comparedCount, putAtMs] = [0, -1];
     for (const record of trace) {
       picture.update(record);
-      const { call, called, answered } = record.facts;
+      const { call, called, answered } = record.details;
       const name = `${record.node} ${call}`;
       if (called)
         keys.set(name, called.method === 'get' && called.args[1] === 'one' && called.args[0]);

@@ -62,16 +62,16 @@ function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEv
   const index = new Map(nodes.map((node, i) => [node, i]));
   const operations = new Map<string, number>();
   return trace.map((line): PageEvent => {
-    const { atMs, node, kind, short, facts } = line;
+    const { atMs, node, kind, short, details } = line;
     const lane = node === undefined ? undefined : index.get(node);
-    const { message, changes, call, cuts, clock, answered, isCopy, why } = facts;
+    const { message, changes, call, cuts, clock, answered, isCopy, why } = details;
     return {
       atMs: roundToMicroseconds(atMs),
       lane,
       kind,
       text: textOf(line),
       messageId: message,
-      ...(facts.kind === 'send' ? { wire: envelopeOf(facts.wire), short } : {}),
+      ...(details.kind === 'send' ? { wire: envelopeOf(details.wire), short } : {}),
       ...(isCopy ? { isCopy } : {}),
       why,
       changes,
@@ -89,9 +89,9 @@ function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEv
  */
 function textOf(line: TraceLine): string {
   // Reading `line.text` formats it, which most events do not need.
-  const { kind, facts } = line;
-  if (kind === 'change' || (facts.wire !== undefined && kind !== 'send')) return '';
-  return shorten(facts.wire === undefined ? line.text : sanitize(formatBrief(facts.wire.body)));
+  const { kind, details } = line;
+  if (kind === 'change' || (details.wire !== undefined && kind !== 'send')) return '';
+  return shorten(details.wire === undefined ? line.text : sanitize(formatBrief(details.wire.body)));
 }
 
 const envelopeOf = ({ from, to, kind, method }: NonNullable<TraceEvent['wire']>) => {
@@ -137,7 +137,7 @@ function pageFindingOf(
     ...nodesMentionedIn(evidence, names),
     ...story.flatMap(({ event = -1 }) => {
       const line = trace[event];
-      return line === undefined ? [] : [...nodesInvolvedIn(line, names), line.facts.wire?.from];
+      return line === undefined ? [] : [...nodesInvolvedIn(line, names), line.details.wire?.from];
     }),
     ...core.map(({ client }) => nodeOf(client)),
   ];
@@ -203,11 +203,11 @@ interface Call {
 
 function callsIn(trace: readonly TraceLine[]): Call[] {
   const calls = new Map<string, Call>();
-  for (const [event, { node, atMs, facts }] of trace.entries()) {
-    if (facts.call === undefined) continue;
-    const id = `${node} ${facts.call}`;
-    if (facts.kind === 'call') {
-      const { method, args } = facts.called;
+  for (const [event, { node, atMs, details }] of trace.entries()) {
+    if (details.call === undefined) continue;
+    const id = `${node} ${details.call}`;
+    if (details.kind === 'call') {
+      const { method, args } = details.called;
       calls.set(id, { node, atMs: roundToMicroseconds(atMs), event, values: [method, ...args] });
     } else Object.assign(calls.get(id) ?? {}, { end: event, endAtMs: roundToMicroseconds(atMs) });
   }

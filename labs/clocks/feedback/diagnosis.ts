@@ -18,7 +18,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   if (!['mutual-exclusion', 'request-order'].includes(finding.ruleId)) return undefined;
   const [rival, node] = about.nodes as [NodeId, NodeId];
   const requestedMs = (requester: NodeId) =>
-    trace.findLast((item) => item.node === requester && item.facts.emitted?.name === 'wants')
+    trace.findLast((item) => item.node === requester && item.details.emitted?.name === 'wants')
       ?.atMs ?? 0;
   const links = firstCopies(exchangesOf(trace, (method) => method === 'link'));
   const requestsOf = (requester: NodeId) =>

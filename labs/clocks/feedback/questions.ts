@@ -17,9 +17,9 @@ import {
 import type { HlcTimestamp, StampedEvent, VectorStamp } from '../contract.ts';
 import { formatStamp, timeOfDay } from './format.ts';
 
-const isEmitted = (name: string) => (event: RunEvent) => event.facts.emitted?.name === name;
+const isEmitted = (name: string) => (event: RunEvent) => event.details.emitted?.name === name;
 
-const valueIn = <Value>(event: RunEvent) => event.facts.emitted?.value as Value;
+const valueIn = <Value>(event: RunEvent) => event.details.emitted?.value as Value;
 const stampedEventOf = <Stamp>(event: RunEvent) => valueIn<StampedEvent<Stamp>>(event);
 
 /** Asks the student to compare two vector stamps, without looking at any message. */
@@ -52,7 +52,7 @@ const concurrentQuestion: QuestionMaker = question('concurrent', (run) => {
 const holdBackQuestion: QuestionMaker = question('waited', (run) => {
   const candidates = run.events.filter(isEmitted('delivers')).flatMap((delivery) => {
     const { text, from } = valueIn<{ text: string; from: string }>(delivery);
-    const arrival = run.all('deliver', delivery.node).find(({ facts: { wire } }) => {
+    const arrival = run.all('deliver', delivery.node).find(({ details: { wire } }) => {
       const isRequest = wire?.kind === 'request' && wire.from === from;
       return isRequest && JSON.stringify(wire.body).includes(JSON.stringify(text));
     });
@@ -141,7 +141,7 @@ export const explain: readonly Explain[] = [
     questions: [
       whatIfLost({
         pick: isEmitted('enters'),
-        messages: ({ facts }) => facts.wire?.kind === 'request',
+        messages: ({ details }) => details.wire?.kind === 'request',
       }),
     ],
   },

@@ -21,8 +21,8 @@ type TracedOperation = CompletedOperation & { readonly call: RunEvent; readonly 
 function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: TracedOperation[] } {
   const all = run.all('return').flatMap((event): TracedOperation[] => {
     const call = callOf(run, event);
-    if (call?.facts.called?.method !== 'operation') return [];
-    const [id, node, actions] = call.facts.called.args as [number, NodeName, Action[]];
+    if (call?.details.called?.method !== 'operation') return [];
+    const [id, node, actions] = call.details.called.args as [number, NodeName, Action[]];
     const times = { atMs: call.atMs, calledMs: call.atMs, endedMs: event.atMs };
     return [
       {
@@ -30,7 +30,7 @@ function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: Tra
         node,
         do: actions,
         client: event.node as ClientName,
-        answer: event.facts.answered?.value as Answer,
+        answer: event.details.answered?.value as Answer,
         call,
         event,
         ...times,
@@ -117,7 +117,7 @@ const takeover = question('takeover', (run) => {
   const { suspect } = historiesOf(run);
   const vote = run
     .all('deliver')
-    .find(({ facts: { wire } }) => wire?.method === 'vote' && wire.kind === 'reply');
+    .find(({ details: { wire } }) => wire?.method === 'vote' && wire.kind === 'reply');
   const cause =
     vote &&
     suspect

@@ -46,7 +46,7 @@ export class OwnershipChecker {
     this.#cluster.expect(hasGranted && earlierNotifier === undefined, {
       kind: 'safety',
       ruleId: 'told-wrongly',
-      rule: 'A loss is told once, by the leader that had given the name (contract, Lost)',
+      rule: 'A loss is told once, by the leader that had given the name (contract, OnNameLost)',
       evidence: `${node} told ${account} at ${formatSeconds(this.#cluster.nowMs)} that it has lost ${name}; ${earlierNotifier ? `${earlierNotifier} had told it before` : `${node} had not given it that name`}`,
       lookAt: 'how does a leader know that a loss is its own to tell, and new?',
     });
@@ -91,14 +91,14 @@ export class OwnershipChecker {
     this.#cluster.expect(owner === account || notifier !== undefined, {
       kind: 'safety',
       ruleId: 'not-told',
-      rule: 'Whoever has lost a name is told, while the leader merges what it learns that from (contract, Lost)',
+      rule: 'Whoever has lost a name is told, while the leader merges what it learns that from (contract, OnNameLost)',
       evidence: `${ownerText}; ${grantText}, and nobody has told ${account} that it is lost`,
       lookAt: 'which leader knows the account that has lost, and at which moment?',
     });
     this.#cluster.expect(owner !== account || notifier === undefined, {
       kind: 'safety',
       ruleId: 'told-wrongly',
-      rule: 'Only an account that has lost its name for good is told so (contract, Lost)',
+      rule: 'Only an account that has lost its name for good is told so (contract, OnNameLost)',
       evidence: `${ownerText}; ${grantText}, and ${notifier} told it that the name is lost`,
       lookAt: 'of the two accounts, which one is told?',
     });

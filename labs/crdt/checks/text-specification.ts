@@ -160,7 +160,7 @@ export class TextSpecification {
   #failCharacter(node: NodeId, character: string, has: 'with' | 'without'): never {
     const { text, known } = this.#replicaOf(node);
     const edits = [...known].flatMap((id) => this.#edits.get(id) ?? []);
-    const facts = (['typed', 'deleted'] as const).map((kind) => {
+    const details = (['typed', 'deleted'] as const).map((kind) => {
       const events = edits
         .filter((edit) => edit[kind].includes(character))
         .map((edit) => `${edit.node} ${kind} it at ${formatSeconds(edit.atMs)}`);
@@ -173,7 +173,7 @@ export class TextSpecification {
     return this.#fail({
       ruleId: 'characters',
       rule: 'A text has the characters that were typed and not deleted, each once (contract, TextLike)',
-      evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, ${wrong}; ${facts.join(', and ')}`,
+      evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, ${wrong}; ${details.join(', and ')}`,
       lookAt: 'how does an edit name its characters, and does every replica find the same ones?',
     });
   }

@@ -43,11 +43,13 @@ const hasRestarted = (trace: Trace, node: NodeId | undefined) =>
   trace.some((record) => record.node === node && record.kind === 'restart');
 
 const typeOf = (record: Trace[number] | undefined) =>
-  (record?.facts.emitted?.value as { type?: string } | undefined)?.type;
+  (record?.details.emitted?.value as { type?: string } | undefined)?.type;
 
 /** The steps of the current history on the value that failed: all, or those of `nodes` if many. */
 function stepsOf(trace: Trace, nodes: readonly NodeId[]): Trace {
-  const history = trace.slice(trace.findLastIndex(({ facts }) => facts.words === NEW_HISTORY) + 1);
+  const history = trace.slice(
+    trace.findLastIndex(({ details }) => details.words === NEW_HISTORY) + 1,
+  );
   const type = history.map(typeOf).findLast((each) => each !== undefined);
   const steps = history.filter(
     (record) =>
@@ -69,12 +71,12 @@ function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
   const restarted = nodes.find(
     (node) =>
       steps.findLastIndex(
-        (record) => record.node === node && record.facts.emitted?.name === 'did',
+        (record) => record.node === node && record.details.emitted?.name === 'did',
       ) > steps.findIndex((record) => record.node === node && record.kind === 'restart') &&
       hasRestarted(steps, node),
   );
   const ownOperationHint =
-    last?.facts.emitted?.name === 'did'
+    last?.details.emitted?.name === 'did'
       ? 'it is wrong right after an operation of its own: what does that method change?'
       : undefined;
   return {
@@ -93,9 +95,9 @@ function diagnoseEarlyDelivery(
 ): Diagnosis {
   const own = trace.filter((record) => record.node === node);
   const delivery = own.findLast(
-    ({ kind, facts }) => kind === 'deliver' && mentions(facts.wire?.body, operation),
+    ({ kind, details }) => kind === 'deliver' && mentions(details.wire?.body, operation),
   );
-  const wire = delivery?.facts.wire;
+  const wire = delivery?.details.wire;
   const exchange = exchangesOf(trace, () => true).filter(({ args }) => args === wire?.args);
   const restart = own.findLast(({ kind }) => kind === 'restart');
   const moments = [

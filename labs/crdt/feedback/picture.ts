@@ -8,7 +8,7 @@ export function statePicture(): StatePicture {
   /** What each replica shows, by node and type. */
   const shown = new Map<string, string>();
   return {
-    update({ node = '', facts: { emitted } }) {
+    update({ node = '', details: { emitted } }) {
       if (emitted?.name !== 'did' && emitted?.name !== 'merged') return false;
       const report = emitted.value as Reports['did' | 'merged'];
       const before = shown.get(`${node} ${report.type}`);

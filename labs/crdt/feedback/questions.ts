@@ -21,14 +21,14 @@ import {
 import type { Reports } from '../contract.ts';
 
 const isOutputNamed = (name: keyof Reports) => (event: RunEvent) =>
-  event.facts.emitted?.name === name;
+  event.details.emitted?.name === name;
 
 /** The time from the first delivery of the run's first operation to its last delivery. */
 function propagationTimes(run: RunRecord): Measurement[] {
   const delivered = run.events.filter(isOutputNamed('delivers'));
   const [first] = delivered;
   const deliveriesOfFirst = delivered.filter(
-    ({ facts }) => facts.emitted?.value === first?.facts.emitted?.value,
+    ({ details }) => details.emitted?.value === first?.details.emitted?.value,
   );
   const last = deliveriesOfFirst.at(-1);
   return first && last && last !== first
@@ -38,7 +38,7 @@ function propagationTimes(run: RunRecord): Measurement[] {
 
 /** The character that an edit inserted, or undefined unless it inserted exactly one. */
 function letterOf(event: RunEvent): string | undefined {
-  const { text } = (event.facts.emitted?.value ?? {}) as Partial<Reports['edits']>;
+  const { text } = (event.details.emitted?.value ?? {}) as Partial<Reports['edits']>;
   return text?.length === 1 ? text : undefined;
 }
 

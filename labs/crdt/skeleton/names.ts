@@ -1,5 +1,5 @@
 /** Names of accounts, each for one account only, though several leaders give them out: yours to build. */
-import type { Lost, NamesLike } from './contract.ts';
+import type { NamesLike, OnNameLost } from './contract.ts';
 
 /** What leaders send each other: plain data. Change it as you like. */
 interface State {
@@ -8,9 +8,9 @@ interface State {
 
 export default class Names implements NamesLike<State> {
   readonly #owners = new Map<string, string>();
-  readonly #lost: Lost;
+  readonly #lost: OnNameLost;
 
-  constructor(leader: string, lost: Lost) {
+  constructor(leader: string, lost: OnNameLost) {
     void leader;
     this.#lost = lost;
   }

@@ -22,7 +22,7 @@ import {
 import type { Operation, Reply, RequestArgs } from '../contract.ts';
 
 const isReturnOf = (method: Operation['kind']) => (event: RunEvent, run: RunRecord) =>
-  event.kind === 'return' && callOf(run, event)?.facts.called?.method === method;
+  event.kind === 'return' && callOf(run, event)?.details.called?.method === method;
 
 const isAppend = isReturnOf('append');
 const isGet = isReturnOf('get');
@@ -30,7 +30,7 @@ const isGet = isReturnOf('get');
 /** The successful replies that were sent for the operation that `answer` completes. */
 function successReplies(run: RunRecord, answer: RunEvent): RunEvent[] {
   const call = callOf(run, answer)?.number ?? 0;
-  return run.all('send').filter(({ number, facts: { wire } }) => {
+  return run.all('send').filter(({ number, details: { wire } }) => {
     const isReply = wire?.kind === 'reply' && wire.method === 'request' && wire.to === answer.node;
     return isReply && (wire.body as Reply).ok && number > call && number < answer.number;
   });
@@ -41,23 +41,23 @@ const exactlyOnce = question('once', async (run) => {
   const appends = run.all('return').filter((event) => isAppend(event, run));
   for (const append of appends) {
     const call = callOf(run, append);
-    const [key = '', value = ''] = (call?.facts.called?.args ?? []) as string[];
+    const [key = '', value = ''] = (call?.details.called?.args ?? []) as string[];
     const [reply, ...more] = successReplies(run, append);
     const isGetOfKey = (event: RunEvent) =>
-      callOf(run, event)?.facts.called?.args[0] === key && isGet(event, run);
+      callOf(run, event)?.details.called?.args[0] === key && isGet(event, run);
     if (call === undefined || reply === undefined || more.length > 0) continue;
-    const rerun = await run.rerun({ drop: [reply.facts.message ?? 0] });
+    const rerun = await run.rerun({ drop: [reply.details.message ?? 0] });
     const isGetOfKeyInRerun = (event: RunEvent) =>
-      callOf(rerun, event)?.facts.called?.args[0] === key && isGet(event, rerun);
-    const valueInRerun = rerun.all('return').findLast(isGetOfKeyInRerun)?.facts.answered?.value;
-    const originalValue = run.all('return').findLast(isGetOfKey)?.facts.answered?.value;
+      callOf(rerun, event)?.details.called?.args[0] === key && isGet(event, rerun);
+    const valueInRerun = rerun.all('return').findLast(isGetOfKeyInRerun)?.details.answered?.value;
+    const originalValue = run.all('return').findLast(isGetOfKey)?.details.answered?.value;
     if (
       typeof valueInRerun !== 'string' ||
       typeof originalValue !== 'string' ||
       !originalValue.includes(value)
     )
       continue;
-    const arrivals = rerun.all('deliver').filter(({ facts: { wire } }) => {
+    const arrivals = rerun.all('deliver').filter(({ details: { wire } }) => {
       const args = wire?.body as Partial<RequestArgs> | undefined;
       const operation = args?.operation as { key?: string; value?: string } | undefined;
       return wire?.kind === 'request' && operation?.key === key && operation.value === value;
@@ -90,7 +90,7 @@ interface AppendEntriesArgs {
 function entriesOf(run: RunRecord, node: NodeId): Map<number, { term: number; event: RunEvent }> {
   const sent = new Map<number, { term: number; event: RunEvent }>();
   for (const event of run.all('send', node)) {
-    const { wire } = event.facts;
+    const { wire } = event.details;
     if (wire?.kind !== 'request' || wire.method !== 'appendEntries') continue;
     const { prevLogIndex, entries } = wire.body as AppendEntriesArgs;
     entries.forEach(({ term }, i) => {
@@ -112,10 +112,10 @@ const deposed = question('deposed', (run) => {
       if (overwritten === undefined) continue;
       const [index, { term, event }] = overwritten;
       const newTerm = newEntries.get(index)?.term ?? 0;
-      const request = run.all('deliver', oldLeader).findLast(({ number, facts: { wire } }) => {
+      const request = run.all('deliver', oldLeader).findLast(({ number, details: { wire } }) => {
         return wire?.method === 'request' && wire.kind === 'request' && number <= event.number;
       });
-      const { wire } = request?.facts ?? {};
+      const { wire } = request?.details ?? {};
       if (request === undefined || wire === undefined) continue;
       const { client, operation } = wire.body as RequestArgs;
       const what = `the ${operation.kind} of ${client}`;

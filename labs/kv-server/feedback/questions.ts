@@ -21,7 +21,7 @@ import {
 import type { PutArgs, PutReply, PutResult, WriteArgs } from '../contract.ts';
 
 function resultOf(event: RunEvent): PutResult | undefined {
-  return event.facts.answered?.value as PutResult | undefined;
+  return event.details.answered?.value as PutResult | undefined;
 }
 
 const formatAnswer = (value: unknown) => {
@@ -30,7 +30,7 @@ const formatAnswer = (value: unknown) => {
 };
 
 const isPut = (answer: RunEvent, run: RunRecord) =>
-  callOf(run, answer)?.facts.called?.method === 'put';
+  callOf(run, answer)?.details.called?.method === 'put';
 
 /** Asks what the server did with a put that resolved to `maybe`. */
 const maybe = question('maybe', (run) => {
@@ -38,14 +38,14 @@ const maybe = question('maybe', (run) => {
     const result = resultOf(answer);
     const call = callOf(run, answer);
     if (call === undefined || result?.ok !== false || result.error !== 'maybe') return [];
-    const [key, value] = call.facts.called?.args ?? [];
-    const replies = run.all('send').filter(({ facts: { wire } }) => {
+    const [key, value] = call.details.called?.args ?? [];
+    const replies = run.all('send').filter(({ details: { wire } }) => {
       const args = wire?.args as Partial<PutArgs> | undefined;
       const isSamePut = args?.key === key && args?.value === value && wire?.to === call.node;
       return wire?.kind === 'reply' && wire.method === 'put' && isSamePut;
     });
     const successReply = replies.find(
-      ({ facts }) => (facts.wire?.body as PutReply | undefined)?.ok === true,
+      ({ details }) => (details.wire?.body as PutReply | undefined)?.ok === true,
     );
     return [{ answer, call, replies, done: successReply }];
   });
@@ -59,7 +59,7 @@ const maybe = question('maybe', (run) => {
   return {
     text: `${citeEvent(call)}; it resolves to maybe at ${seconds(answer.atMs)}. What became of this put on the server?`,
     fact: `The server answered ${replies.length === 1 ? 'one request' : `${replies.length} requests`} of this put: ${formatList(
-      replies.map(({ number, facts }) => `#${number} ${JSON.stringify(facts.wire?.body)}`),
+      replies.map(({ number, details }) => `#${number} ${JSON.stringify(details.wire?.body)}`),
     )}. The client could not tell which of these stories was true, and said so.`,
     about: [call, answer],
     answer: {
@@ -76,14 +76,14 @@ const maybe = question('maybe', (run) => {
 });
 
 const isWrite = (event: RunEvent) =>
-  event.kind === 'call' && event.facts.called?.method === 'write';
+  event.kind === 'call' && event.details.called?.method === 'write';
 
 /** Asks what would have been written without fencing. */
 const fence = question('fence', (run) => {
-  const writes = run.all('deliver').filter(({ facts: { wire } }) => {
+  const writes = run.all('deliver').filter(({ details: { wire } }) => {
     return wire?.method === 'write' && wire.kind === 'request';
   });
-  const argsOf = ({ facts }: RunEvent) => facts.wire?.body as WriteArgs;
+  const argsOf = ({ details }: RunEvent) => details.wire?.body as WriteArgs;
   const written = outputs<WriteArgs>(run, 'written').map(({ value }) => value.value);
   const refused = writes.filter((event) => !written.includes(argsOf(event).value));
   const [late] = refused;
@@ -109,7 +109,7 @@ const fence = question('fence', (run) => {
 });
 
 const isLeaseGrant = (answer: RunEvent, run: RunRecord) =>
-  callOf(run, answer)?.facts.called?.method === 'acquireLease';
+  callOf(run, answer)?.details.called?.method === 'acquireLease';
 
 /** The time from the waiting client's call until it gets its token. */
 function leaseWait(run: RunRecord): Measurement[] {

@@ -42,7 +42,8 @@ const hasArrived = ({ arrivedMs }: Exchange) => arrivedMs !== undefined;
 
 function explainTooFewDisks({ trace }: FailedRun, { value, changes, exchanges }: KeyTrace) {
   const put = trace.findLast(
-    ({ facts }) => facts.called?.method === 'put' && valueTagOf(facts.called.args[1]) === value,
+    ({ details }) =>
+      details.called?.method === 'put' && valueTagOf(details.called.args[1]) === value,
   );
   const sent = exchanges.filter(({ args }) => value !== null && mentions(args, value));
   const answered = sent.filter(({ reply, isLost }) => reply && !isLost);
@@ -56,16 +57,16 @@ function explainTooFewDisks({ trace }: FailedRun, { value, changes, exchanges }:
   const isSynced = ({ to, arrivedMs = 0, reply }: Exchange) =>
     trace
       .filter(between(arrivedMs, reply?.atMs))
-      .some(({ node, facts }) => node === to && facts.request?.kind === 'fsync');
+      .some(({ node, details }) => node === to && details.request?.kind === 'fsync');
   const unsynced = answered.find((exchange) => !isSynced(exchange));
   if (unsynced === undefined)
     return `${answered.length} of the ${sent.length} requests with ${value} had been answered: what does a put count as an answer, and how many does it need?`;
   const copies = trace.filter(
-    ({ node, kind, facts }) =>
+    ({ node, kind, details }) =>
       node === unsynced.to &&
       kind === 'deliver' &&
-      facts.wire?.kind === 'request' &&
-      mentions(facts.wire.body, value as string),
+      details.wire?.kind === 'request' &&
+      mentions(details.wire.body, value as string),
   );
   return copies.length > 1
     ? `${unsynced.to} got ${value} twice, and replied before its fsync: what does its handler wait for when it has the copy already?`
@@ -126,8 +127,8 @@ function explainLostWrite({ trace }: FailedRun, { node, atMs }: RowChange, value
   const next = trace
     .filter(between(atMs))
     .find(
-      ({ kind, facts, ...event }) =>
-        event.node === node && (kind === 'crash' || facts.request?.kind === 'fsync'),
+      ({ kind, details, ...event }) =>
+        event.node === node && (kind === 'crash' || details.request?.kind === 'fsync'),
     );
   return next?.kind === 'crash'
     ? `${node} wrote ${value} at ${formatTimestamp(atMs)}, and crashed before its fsync: had it confirmed the hint by then?`

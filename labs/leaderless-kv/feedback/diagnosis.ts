@@ -31,7 +31,7 @@ interface NodeEvent {
 
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const { finding, trace } = run;
-  const calls = trace.flatMap(({ atMs, node, facts: { called } }) =>
+  const calls = trace.flatMap(({ atMs, node, details: { called } }) =>
     called?.method === 'put' || called?.method === 'get'
       ? {
           atMs,
@@ -92,7 +92,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
       ? summariseTraffic(exchanges, quietSinceMs, finding.atMs)
       : [];
   const put = trace.findLast(
-    ({ facts: { called } }) =>
+    ({ details: { called } }) =>
       called?.method === 'put' &&
       called.args[2] &&
       valueTagOf(called.args[1]) === citedPuts.at(-1)?.value,
@@ -101,7 +101,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     ? [
         {
           atMs: put.atMs,
-          text: `${put.node} is given the context ${formatContext(String(put.facts.called?.args[2]), run.epochMs)}`,
+          text: `${put.node} is given the context ${formatContext(String(put.details.called?.args[2]), run.epochMs)}`,
         },
       ]
     : [];

@@ -9,7 +9,7 @@ import { type GetResult, OWNERS } from '../contract.ts';
 
 const SIBLINGS_MAX = 8;
 
-type Facts = Parameters<StatePicture['update']>[0]['facts'];
+type Facts = Parameters<StatePicture['update']>[0]['details'];
 
 interface Value {
   readonly tag: string;
@@ -35,12 +35,12 @@ class RingPicture implements StatePicture<Ring> {
     this.#evidence = evidence;
   }
 
-  update({ node = '', facts }: Parameters<StatePicture['update']>[0]): boolean {
-    const { kind, called, answered, request, fault } = facts;
-    if (called?.method === 'preferenceLists') return this.#onLists(facts);
-    if (called !== undefined) return this.#onCall(`${node} ${facts.call}`, called);
-    if (answered?.method === 'get') this.#onGet(`${node} ${facts.call}`, answered.value);
-    if (request !== undefined && facts.error === '') {
+  update({ node = '', details }: Parameters<StatePicture['update']>[0]): boolean {
+    const { kind, called, answered, request, fault } = details;
+    if (called?.method === 'preferenceLists') return this.#onLists(details);
+    if (called !== undefined) return this.#onCall(`${node} ${details.call}`, called);
+    if (answered?.method === 'get') this.#onGet(`${node} ${details.call}`, answered.value);
+    if (request !== undefined && details.error === '') {
       const before = JSON.stringify(this.#cellsOf(node));
       this.#tablesOf(node).update(request);
       return JSON.stringify(this.#cellsOf(node)) !== before;

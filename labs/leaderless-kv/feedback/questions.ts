@@ -15,12 +15,12 @@ import type { Level } from '../contract.ts';
 
 /** The calls of one method that were answered. */
 function callsOf(run: RunRecord, method: 'get' | 'put') {
-  const ends = new Map(run.all('return').map((end) => [`${end.node} ${end.facts.call}`, end]));
+  const ends = new Map(run.all('return').map((end) => [`${end.node} ${end.details.call}`, end]));
   return run.all('call').flatMap((begin) => {
-    const { called, call } = begin.facts;
+    const { called, call } = begin.details;
     const end = ends.get(`${begin.node} ${call}`);
     if (called?.method !== method || end === undefined) return [];
-    const { ok, values = [] } = (end.facts.answered?.value ?? {}) as {
+    const { ok, values = [] } = (end.details.answered?.value ?? {}) as {
       ok?: boolean;
       values?: string[];
     };
@@ -79,7 +79,7 @@ const staleReadQuestion = question('stale-without-fault', (run) => {
   if (!stale || !put) return undefined;
   const arrival = run
     .all('deliver', stale.begin.node)
-    .find(({ facts }) => JSON.stringify([facts.wire?.body]).includes(put.value));
+    .find(({ details }) => JSON.stringify([details.wire?.body]).includes(put.value));
   if (arrival === undefined) return undefined;
   const windowMs = Math.round(arrival.atMs - put.end.atMs);
   return {

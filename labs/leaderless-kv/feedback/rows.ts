@@ -36,7 +36,7 @@ export interface WrongRow {
 export const valueTagOf = (value: unknown) => (typeof value === 'string' ? tagOf(value) : null);
 
 export function changesOf(trace: Trace, key: string): RowChange[] {
-  return trace.flatMap(({ atMs, node = '', facts: { request } }) => {
+  return trace.flatMap(({ atMs, node = '', details: { request } }) => {
     if (request?.kind !== 'append') return [];
     return request.data
       .split('\n')
@@ -52,8 +52,8 @@ function putsOf(trace: Trace, key: string): Put[] {
   const puts: Put[] = [];
   const keys = new Map<string, unknown>();
   const valuesByContext = new Map<unknown, readonly string[]>();
-  for (const { atMs, node = '', facts } of trace) {
-    const { called, answered, call } = facts;
+  for (const { atMs, node = '', details } of trace) {
+    const { called, answered, call } = details;
     if (called) keys.set(`${node} ${call}`, tagOf(String(called.args[0])));
     if (keys.get(`${node} ${call}`) !== tagOf(key)) continue;
     const result = answered?.method === 'get' ? (answered.value as GetResult) : undefined;
@@ -85,7 +85,7 @@ export function firstWrongRow(
   const values = puts.flatMap(({ value }) => value || []);
   const rowVersions = new Map<string, { atMs: number; values: readonly string[] }>();
   const crashes = trace.filter(({ kind }) => kind === 'crash');
-  const wipedMs = trace.find(({ facts }) => facts.fault?.do === 'wipe')?.atMs ?? Infinity;
+  const wipedMs = trace.find(({ details }) => details.fault?.do === 'wipe')?.atMs ?? Infinity;
   const stored = new Set<Put>();
   for (const change of changes) {
     const { atMs, node, table, name, row } = change;

@@ -23,14 +23,15 @@ import { COORDINATOR, type Job, type Outputs, type Run } from '../contract.ts';
 const taskEventsOf = (run: RunRecord, name: 'begins' | 'ends', node?: string) =>
   run
     .all('emit', node)
-    .filter(({ facts }) => facts.emitted?.name === name)
-    .map((event) => ({ event, ...(event.facts.emitted?.value as Run) }));
+    .filter(({ details }) => details.emitted?.name === name)
+    .map((event) => ({ event, ...(event.details.emitted?.value as Run) }));
 
-const isRunCall = ({ kind, facts }: RunEvent) => kind === 'call' && facts.called?.method === 'run';
+const isRunCall = ({ kind, details }: RunEvent) =>
+  kind === 'call' && details.called?.method === 'run';
 
 /** The jobs of a run, in their order. */
 const jobsOf = (run: RunRecord) =>
-  run.events.filter(isRunCall).map(({ facts }) => facts.called?.args[0] as Job);
+  run.events.filter(isRunCall).map(({ details }) => details.called?.args[0] as Job);
 
 /** Formats task numbers, as in `map tasks 1 and 5`. */
 function formatMapTasks(numbers: readonly number[]): string {
@@ -104,14 +105,14 @@ const pausedWorkerQuestion = question('asleep', (run) => {
   };
 });
 
-const isOutput = ({ facts: { emitted } }: RunEvent, run: RunRecord) =>
+const isOutput = ({ details: { emitted } }: RunEvent, run: RunRecord) =>
   emitted?.name === 'holds' &&
   jobsOf(run).some(({ outputs }) => outputs.includes((emitted.value as Outputs['holds']).name));
 
 /** The time from the submission of a job until it is done. */
 function jobTimes(run: RunRecord): Measurement[] {
   return run.events.filter(isRunCall).flatMap((call) => {
-    const done = run.all('return').find(({ facts }) => facts.call === call.facts.call);
+    const done = run.all('return').find(({ details }) => details.call === call.details.call);
     return done ? [{ value: done.atMs - call.atMs, about: [call, done] }] : [];
   });
 }

@@ -137,7 +137,7 @@ export class Agreement {
       state === undefined
         ? `has not heard of ${subject}`
         : formatView({ of: subject, state }).replace('declares', 'has declared');
-    const facts = this.#truth.isConnected(observer, subject)
+    const details = this.#truth.isConnected(observer, subject)
       ? this.#truth.describe(subject)
       : `${subject} is cut off from it`;
     const comparison =
@@ -146,7 +146,7 @@ export class Agreement {
         : `${informed.length} of ${others.length} others know better`;
     return cluster.fail({
       kind: 'liveness',
-      evidence: `${observer} ${view} at ${formatSeconds(cluster.nowMs)}; ${facts}; ${comparison}${cluster.describeSilence(observer)}`,
+      evidence: `${observer} ${view} at ${formatSeconds(cluster.nowMs)}; ${details}; ${comparison}${cluster.describeSilence(observer)}`,
       picture: callsBetween(cluster, observer, subject),
       ...this.#ruleFor(disagreement, limitMs),
     });

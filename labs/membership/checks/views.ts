@@ -142,7 +142,7 @@ export class Views {
   #evidenceOf(report: Report): string {
     const { of } = report;
     const isJustLeaving = this.#departures.isLeaving(of) && this.#truth.isRunning(of);
-    const facts = isJustLeaving ? `${of} is just leaving` : this.#truth.describe(of);
-    return `${this.#summaryOf(report)}; ${facts}`;
+    const details = isJustLeaving ? `${of} is just leaving` : this.#truth.describe(of);
+    return `${this.#summaryOf(report)}; ${details}`;
   }
 }

@@ -50,16 +50,16 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
 }
 
 /** The state that a record reports for a member, if any. */
-function stateIn({ facts }: TraceRecord, of: NodeId): unknown {
-  const view = facts.emitted?.value;
+function stateIn({ details }: TraceRecord, of: NodeId): unknown {
+  const view = details.emitted?.value;
   const isView = typeof view === 'object' && view !== null && 'of' in view && 'state' in view;
   return isView && view.of === of ? view.state : undefined;
 }
 
 /** The message whose arrival led to a report, if it names the member that the report is about. */
 function messageBehind(report: TraceRecord, of: NodeId, trace: Trace): TimelineEntry | undefined {
-  const cause = trace[report.facts.cause ?? -1];
-  const wire = cause?.kind === 'deliver' ? cause.facts.wire : undefined;
+  const cause = trace[report.details.cause ?? -1];
+  const wire = cause?.kind === 'deliver' ? cause.details.wire : undefined;
   if (wire === undefined || !JSON.stringify([wire.from, wire.body]).includes(`"${of}"`))
     return undefined;
   const what = wire.kind === 'reply' ? `the reply to ${wire.method}` : wire.method;

@@ -16,7 +16,7 @@ export function statePicture(): StatePicture {
   /** The view of each member; undefined while it is down. */
   const views = new Map<string, Map<string, MemberState> | undefined>();
   return {
-    update({ node = '', facts: { kind, emitted } }) {
+    update({ node = '', details: { kind, emitted } }) {
       if (!/^[nj]/.test(node) || views.size > MEMBERS_MAX) return false;
       if (kind === 'boot' || kind === 'restart') views.set(node, new Map());
       else if (kind === 'crash') views.set(node, undefined);

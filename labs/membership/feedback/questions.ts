@@ -22,7 +22,7 @@ import type { MemberOutputs } from '../contract.ts';
 type View = MemberOutputs['view'];
 
 const viewOf = (event: RunEvent) =>
-  event.facts.emitted?.name === 'view' ? (event.facts.emitted.value as View) : undefined;
+  event.details.emitted?.name === 'view' ? (event.details.emitted.value as View) : undefined;
 
 const reports = (state: View['state']) => (event: RunEvent) => viewOf(event)?.state === state;
 
@@ -30,7 +30,7 @@ const reports = (state: View['state']) => (event: RunEvent) => viewOf(event)?.st
 const gossipSourceQuestion = question('told-by', (run) => {
   const deaths = run.events.filter(reports('dead')).flatMap((event) => {
     const cause = run.causeOf(event);
-    const from = cause?.kind === 'deliver' ? cause.facts.wire?.from : undefined;
+    const from = cause?.kind === 'deliver' ? cause.details.wire?.from : undefined;
     return cause && from !== undefined ? [{ event, cause, from }] : [];
   });
   // The last such report is used, because it has the most plausible informants.

@@ -29,7 +29,7 @@ export function statePicture(): StatePicture {
   }
 
   return {
-    update({ node = '', facts: { kind, wire } }) {
+    update({ node = '', details: { kind, wire } }) {
       if (kind === 'boot' && node.startsWith('a'))
         acceptors.set(node, { promised: NO_BALLOT, forgottenBelow: 0, accepted: new Map() });
       const acceptor = acceptors.get(node);

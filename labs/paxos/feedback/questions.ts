@@ -19,7 +19,7 @@ import { formatProposal } from './format.ts';
 /** The ok replies to accept, in the order in which they were sent or delivered. */
 const acceptancesOf = (run: RunRecord, kind: 'send' | 'deliver') =>
   run.all(kind).flatMap((event) => {
-    const { wire } = event.facts;
+    const { wire } = event.details;
     if (wire?.kind !== 'reply' || wire.method !== 'accept' || !(wire.body as { ok: boolean })?.ok)
       return [];
     return [{ event, acceptor: wire.from, proposal: wire.args as Proposal }];
@@ -45,7 +45,7 @@ const whenChosenQuestion = question('when-chosen', (run) => {
   if (!chosen || !learnt || !first || !last) return undefined;
   const proposed = run
     .all('send')
-    .filter(({ facts }) => facts.method === 'accept')
+    .filter(({ details }) => details.method === 'accept')
     .slice(0, 1);
   const format = ({ number }: { number: number }) => `#${number}`;
   return {

@@ -19,8 +19,8 @@ export function diagnose({ about, trace }: FailedRun): Diagnosis | undefined {
   return { title: `What happened to ${what}`, moments: moments.slice(-EVENTS_SHOWN) };
 }
 
-function describe({ node, facts }: TraceRecord): { payment: Payment; text: string } | undefined {
-  const { kind, wire, called, emitted } = facts;
+function describe({ node, details }: TraceRecord): { payment: Payment; text: string } | undefined {
+  const { kind, wire, called, emitted } = details;
   if (called) return { payment: called.args[0] as Payment, text: `${node} begins pay` };
   if (emitted) return { payment: emitted.value as Payment, text: `${node} takes the money` };
   if (wire === undefined || kind === 'send') return undefined;

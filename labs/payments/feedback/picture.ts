@@ -14,7 +14,7 @@ export function statePicture(): StatePicture {
   });
   return {
     update(record) {
-      const { emitted } = record.facts;
+      const { emitted } = record.details;
       if (emitted !== undefined) entries.push(emitted.value as Payment);
       return calls.update(record) || emitted !== undefined;
     },

@@ -19,11 +19,11 @@ function describe(node: NodeId, { state, isDown }: ServerStatus): string {
 export function diagnose({ trace, finding }: FailedRun): Diagnosis | undefined {
   if (finding.ruleId === 'well-formed') return undefined;
   const statuses = new Map<NodeId, ServerStatus>();
-  for (const { node, kind, atMs, facts } of trace) {
+  for (const { node, kind, atMs, details } of trace) {
     if (node === undefined) continue;
     const before = statuses.get(node);
     if (kind === 'crash' && before) statuses.set(node, { ...before, isDown: true, sinceMs: atMs });
-    const { changes } = facts;
+    const { changes } = details;
     if (changes === undefined) continue;
     const hasChanged = !before || before.isDown || 'role' in changes || 'configuration' in changes;
     const state = { ...before?.state, ...changes } as RaftState;

@@ -17,11 +17,11 @@ export function statePicture(): StatePicture {
 
   return {
     update(record) {
-      const { node, facts } = record;
-      const { configuration } = (facts.changes ?? {}) as Partial<RaftState>;
+      const { node, details } = record;
+      const { configuration } = (details.changes ?? {}) as Partial<RaftState>;
       if (node && configuration) configurations.set(node, formatConfiguration(configuration));
-      if (facts.kind === 'send' && facts.wire?.method === 'appendEntries') {
-        const { prevLogIndex, entries: sent } = facts.wire.args as AppendEntriesArgs;
+      if (details.kind === 'send' && details.wire?.method === 'appendEntries') {
+        const { prevLogIndex, entries: sent } = details.wire.args as AppendEntriesArgs;
         for (const [i, entry] of sent.entries())
           if (entry.configuration)
             entries.set(

@@ -13,9 +13,9 @@ import {
 import { formatConfiguration, isJoint, isSame } from '../checks/configurations.ts';
 import type { Configuration, RaftState } from '../contract.ts';
 
-const isElected = ({ facts }: RunEvent) => facts.role === 'leader';
+const isElected = ({ details }: RunEvent) => details.role === 'leader';
 
-const isConfigurationApplied = ({ facts: { emitted } }: RunEvent) =>
+const isConfigurationApplied = ({ details: { emitted } }: RunEvent) =>
   emitted?.name === 'apply' && 'configuration' in Object(emitted.value);
 
 /** The changes of one server's configuration, in order. */

@@ -52,7 +52,7 @@ class Incarnation {
   }
 
   stepOf(event: TraceRecord): ConformanceStep | undefined {
-    const { wire } = event.facts;
+    const { wire } = event.details;
     if (wire !== undefined && !METHODS.has(wire.method)) return undefined;
     if (event.kind === 'send' && wire?.kind === 'reply') return this.#onReply(event, wire);
     const call = this.#callOf(event);
@@ -62,25 +62,26 @@ class Incarnation {
   }
 
   #callOf(event: TraceRecord): ActionCall | undefined {
-    const { facts } = event;
-    switch (facts.kind) {
+    const { details } = event;
+    switch (details.kind) {
       case 'crash':
         return ['Crash', this.#node];
       case 'send':
-        return actionOfSend(facts.wire);
+        return actionOfSend(details.wire);
       case 'deliver':
-        return facts.wire.kind === 'reply'
-          ? actionOfReply(facts.wire)
-          : this.#onRequest(event, facts.wire);
+        return details.wire.kind === 'reply'
+          ? actionOfReply(details.wire)
+          : this.#onRequest(event, details.wire);
       case 'emit': {
-        const { name, value } = facts.emitted;
+        const { name, value } = details.emitted;
         if (name !== 'apply' && name !== 'restore') return undefined;
         return ['Apply', this.#node, entryIn(value, 'index', 'term')];
       }
       case 'change': {
-        const isShorter = Number(facts.changes.lastLogIndex) < Number(facts.before.lastLogIndex);
+        const isShorter =
+          Number(details.changes.lastLogIndex) < Number(details.before.lastLogIndex);
         if (!isShorter || !this.#hasPromised) return undefined;
-        return ['Cut', this.#node, numberIn(facts.changes, 'lastLogIndex')];
+        return ['Cut', this.#node, numberIn(details.changes, 'lastLogIndex')];
       }
       default:
         return undefined;

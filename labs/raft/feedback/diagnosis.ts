@@ -13,7 +13,7 @@ import { firstSuspectStep, termIn } from './suspect-steps.ts';
 type StepFilter = (step: Step) => boolean;
 
 const involvesRpc = ({ cause, effects }: Step, method: string) =>
-  [cause, ...effects].some(({ facts }) => facts.method === method);
+  [cause, ...effects].some(({ details }) => details.method === method);
 const isInterruption: StepFilter = ({ cause }) =>
   ['crash', 'restart', 'pause', 'resume'].includes(cause.kind);
 const concernsTerm: StepFilter = ({ changes, cause }) =>
@@ -27,8 +27,8 @@ const concernsLog: StepFilter = (step) =>
   involvesRpc(step, 'installSnapshot') ||
   step.effects.some(({ kind }) => kind !== 'send');
 const concernsDisk: StepFilter = (step) => concernsLog(step) || step.cause.kind === 'disk';
-const isSnapshot: StepFilter = ({ cause }) => cause.facts.called?.method === 'snapshot';
-const isReply: StepFilter = ({ cause }) => cause.facts.wire?.kind === 'reply';
+const isSnapshot: StepFilter = ({ cause }) => cause.details.called?.method === 'snapshot';
+const isReply: StepFilter = ({ cause }) => cause.details.wire?.kind === 'reply';
 const isActive: StepFilter = (step) => step.effects.length > 0 || step.cause.kind !== 'timer';
 
 const diagnosisOf = (title: string, steps: readonly Step[], lookAt?: string): Diagnosis => ({
@@ -92,7 +92,7 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
     case 'not-silent':
     case 'committed-before-durable':
     case 'durable-before-reply': {
-      const failed = nodeSteps.filter(({ cause }) => cause.facts.error).slice(-1);
+      const failed = nodeSteps.filter(({ cause }) => cause.details.error).slice(-1);
       const last = lastMatching(
         nodeSteps,
         (step) => concernsDisk(step) || concernsVote(step),
@@ -143,7 +143,7 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
     case 'read-not-answered': {
       const reader = stepsOn(about.nodes[0]);
       const readPosition = reader.findLastIndex(
-        ({ cause }) => cause.facts.called?.method === 'readIndex',
+        ({ cause }) => cause.details.called?.method === 'readIndex',
       );
       const since = reader.slice(readPosition).filter(isActive);
       return diagnosisOf(`The read on ${about.nodes[0]}`, [
@@ -179,7 +179,7 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
 /** A hint about how the first vote was lost. */
 function secondVoteHint(nodeSteps: readonly Step[]): string | undefined {
   const sinceBoot = sinceRestart(nodeSteps);
-  const read = sinceBoot.findIndex(({ cause }) => cause.facts.request?.kind === 'read');
+  const read = sinceBoot.findIndex(({ cause }) => cause.details.request?.kind === 'read');
   if (sinceBoot.slice(0, Math.max(read, 0)).some((step) => involvesRpc(step, 'requestVote')))
     return 'this request was handled before the disk had been read: what do handlers wait for after a boot?';
   const term = nodeSteps.slice(nodeSteps.findLastIndex(({ changes }) => 'term' in changes));
@@ -193,7 +193,7 @@ function lastHandlerHint(ruleId: string, nodeSteps: readonly Step[]): string | u
   const last = nodeSteps.at(-1);
   if (last === undefined) return undefined;
   const { node, cause, changes } = last;
-  const request = cause.facts.wire?.kind === 'request' ? cause.facts.wire : undefined;
+  const request = cause.details.wire?.kind === 'request' ? cause.details.wire : undefined;
   const sinceBoot = sinceRestart(nodeSteps);
   const hasHeardNothing =
     sinceBoot.length > 0 && sinceBoot.every(({ cause }) => cause.kind !== 'deliver');
@@ -213,7 +213,7 @@ function lastHandlerHint(ruleId: string, nodeSteps: readonly Step[]): string | u
 }
 
 const snapshotIndex = (nodeSteps: readonly Step[]) =>
-  Number(nodeSteps.findLast(isSnapshot)?.cause.facts.called?.args[0] ?? 0);
+  Number(nodeSteps.findLast(isSnapshot)?.cause.details.called?.args[0] ?? 0);
 
 function sinceRestart(nodeSteps: readonly Step[]): Step[] {
   const i = nodeSteps.findLastIndex(({ cause }) => cause.kind === 'restart');
@@ -241,8 +241,8 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
     recovered !== undefined &&
     !hasLostTerm &&
     recovered.lastLogIndex === lastChange('lastLogIndex')?.changes.lastLogIndex;
-  const lossyCrashIndex = before.findLastIndex(({ cause }) => cause.facts.lostOperations);
-  const failedFsync = sinceBootOf(before).find(({ cause }) => cause.facts.error === 'EIO');
+  const lossyCrashIndex = before.findLastIndex(({ cause }) => cause.details.lostOperations);
+  const failedFsync = sinceBootOf(before).find(({ cause }) => cause.details.error === 'EIO');
   const failedFsyncHint =
     failedFsync &&
     `an fsync failed at ${formatSeconds(failedFsync.atMs)}, before this crash: what did the code do then, and what did it believe to be durable?`;
@@ -284,8 +284,8 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
 
 /** A hint for a file that was replaced unsafely. `before` holds the steps up to the crash. */
 function unsafeWriteHint(before: readonly Step[]): string | undefined {
-  const requests = before.flatMap(({ cause }) => cause.facts.request ?? []);
-  return unsafeReplacement(requests, before.at(-1)?.cause.facts.undoneNames ?? []);
+  const requests = before.flatMap(({ cause }) => cause.details.request ?? []);
+  return unsafeReplacement(requests, before.at(-1)?.cause.details.undoneNames ?? []);
 }
 
 /** A hint for a term that `step` raised, and that was lost in the crash. */
@@ -295,7 +295,7 @@ function unsavedTermHint(
 ): string | undefined {
   if (!step) return undefined;
   const since = before.slice(before.indexOf(step));
-  if (since.some(({ cause }) => cause.facts.request?.kind === 'fsync'))
+  if (since.some(({ cause }) => cause.details.request?.kind === 'fsync'))
     return `term ${step.changes.term} came at ${formatSeconds(step.atMs)}, and later fsyncs did not save it: does this way to a new term write it?`;
   return step.changes.role === 'candidate'
     ? `${step.node} asked for votes in term ${step.changes.term} before an fsync: what must a campaign wait for?`
@@ -326,7 +326,9 @@ function diagnoseEarlyCommit(
   command: string | undefined,
 ): Diagnosis | undefined {
   const applies = ({ effects }: Step) =>
-    effects.some(({ facts }) => facts.emitted && mentions(facts.emitted.value, command ?? 'index'));
+    effects.some(
+      ({ details }) => details.emitted && mentions(details.emitted.value, command ?? 'index'),
+    );
   const commit = command === undefined ? steps.findLast(applies) : steps.find(applies);
   if (commit === undefined) return undefined;
   const nodeSteps = steps
@@ -334,7 +336,7 @@ function diagnoseEarlyCommit(
     .filter(({ node }) => node === commit.node);
   const term = nodeSteps.slice(nodeSteps.findLastIndex(({ changes }) => changes.role === 'leader'));
   const replies = term.filter((step) => isReply(step) && involvesRpc(step, 'appendEntries'));
-  const lastOfEach = new Map(replies.map((step) => [step.cause.facts.wire?.from, step]));
+  const lastOfEach = new Map(replies.map((step) => [step.cause.details.wire?.from, step]));
   const lateReplies = replies.filter(({ atMs, sentMs = atMs }) => atMs - sentMs > LATE_MS);
   const hasLedBefore = nodeSteps.filter(({ changes }) => changes.role === 'leader').length > 1;
   return diagnosisOf(
@@ -404,12 +406,12 @@ function diagnoseCampaigns(nodes: readonly Step[][]): Diagnosis {
       ...nodeSteps
         .filter((step) => concernsCampaign(step) && step.cause.kind === 'timer')
         .slice(-1),
-      ...nodeSteps.filter((step) => step.cause.facts.wire?.kind === 'request').slice(-1),
+      ...nodeSteps.filter((step) => step.cause.details.wire?.kind === 'request').slice(-1),
     ]);
-  const termNotRaised = steps.find(({ cause: { facts }, effects }) => {
-    const reply = effects.find((effect) => effect.facts.wire?.args === facts.wire?.args)?.facts
-      .wire;
-    return facts.method === 'requestVote' && termIn(reply?.body) < termIn(facts.wire?.args);
+  const termNotRaised = steps.find(({ cause: { details }, effects }) => {
+    const reply = effects.find((effect) => effect.details.wire?.args === details.wire?.args)
+      ?.details.wire;
+    return details.method === 'requestVote' && termIn(reply?.body) < termIn(details.wire?.args);
   });
   return diagnosisOf(
     'What these nodes last became, asked, and were asked',
@@ -442,7 +444,7 @@ function compactedRefusalHint(
   steps: readonly Step[],
   nodeSteps: readonly Step[],
 ): string | undefined {
-  const wire = nodeSteps.findLast(isReply)?.cause.facts.wire;
+  const wire = nodeSteps.findLast(isReply)?.cause.details.wire;
   if (wire?.method !== 'appendEntries' || (wire.body as AppendEntriesReply).success)
     return undefined;
   const { prevLogIndex } = wire.args as AppendEntriesArgs;

@@ -26,7 +26,7 @@ export class Logs {
   constructor(run: RunRecord, until = Number.POSITIVE_INFINITY) {
     for (const event of run.all('send')) {
       if (event.number > until) break;
-      const { wire } = event.facts;
+      const { wire } = event.details;
       if (wire?.method !== 'appendEntries') continue;
       const args = (wire.kind === 'request' ? wire.body : wire.args) as AppendEntriesArgs;
       if (wire.kind === 'reply' && (wire.body as AppendEntriesReply).success !== true) continue;

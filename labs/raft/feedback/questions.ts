@@ -59,7 +59,7 @@ const overwriteQuestion = question('overwritten', (run) => {
 /** Asks why a node may vote for a candidate that lacks some of the voter's entries (§5.4.1). */
 const voteQuestion = question('voted', (run) => {
   const granted = run.all('send').flatMap((event) => {
-    const { wire } = event.facts;
+    const { wire } = event.details;
     const isGranted =
       wire?.kind === 'reply' &&
       wire.method === 'requestVote' &&
@@ -95,7 +95,7 @@ const voteQuestion = question('voted', (run) => {
   };
 });
 
-const isElected = ({ facts }: RunEvent) => facts.role === 'leader';
+const isElected = ({ details }: RunEvent) => details.role === 'leader';
 
 /** Asks which nodes claim to be leader, at a moment when the answer is least obvious. */
 const leadersQuestion = question('who-led', (run) => {
@@ -123,7 +123,7 @@ const leadersQuestion = question('who-led', (run) => {
   const elections = run
     .all('state')
     .filter((event) => isElected(event) && event.atMs <= ms)
-    .map(({ node = '', facts }) => ({ node, term: facts.term as number }));
+    .map(({ node = '', details }) => ({ node, term: details.term as number }));
   const { term: newest } = elections.at(-1) ?? {};
   const others = run.nodes.map((node) => [{ node, term: newest }]);
   const subsets = [
@@ -178,22 +178,24 @@ const restartStateQuestion = question('remembers', (run) => {
 });
 
 const isProposal = (event: RunEvent) =>
-  event.kind === 'call' && event.facts.called?.method === 'propose';
+  event.kind === 'call' && event.details.called?.method === 'propose';
 
 /** The time from each proposal until the node that accepted it applies it. */
 function commitLatencies(run: RunRecord): Measurement[] {
   return run.events.filter(isProposal).flatMap((proposal) => {
-    const command = proposal.facts.called?.args[0];
+    const command = proposal.details.called?.args[0];
     const applied = run
       .all('emit', proposal.node)
-      .find(({ facts }) => (facts.emitted?.value as { command?: unknown })?.command === command);
+      .find(
+        ({ details }) => (details.emitted?.value as { command?: unknown })?.command === command,
+      );
     return applied ? [{ value: applied.atMs - proposal.atMs, about: [proposal, applied] }] : [];
   });
 }
 
 const isCommandApplied = (event: RunEvent) =>
   event.kind === 'emit' &&
-  typeof (event.facts.emitted?.value as { command?: unknown })?.command === 'string';
+  typeof (event.details.emitted?.value as { command?: unknown })?.command === 'string';
 
 export const explain: readonly Explain[] = [
   {

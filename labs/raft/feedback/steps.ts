@@ -38,16 +38,16 @@ export function stepsOf(trace: Trace): Step[] {
   const last = new Map<NodeId, Step>();
   const sentMs = new Map<number | undefined, number>();
   for (const record of trace) {
-    const { atMs, node, kind, facts } = record;
+    const { atMs, node, kind, details } = record;
     if (node === undefined) continue;
-    if (kind === 'send') sentMs.set(facts.message, atMs);
+    if (kind === 'send') sentMs.set(details.message, atMs);
     if (CAUSES.has(kind)) {
       const step = {
         atMs,
         node,
         position: steps.length,
         cause: record,
-        sentMs: sentMs.get(facts.message),
+        sentMs: sentMs.get(details.message),
         effects: [],
         changes: {},
       };
@@ -57,7 +57,7 @@ export function stepsOf(trace: Trace): Step[] {
     const step = last.get(node);
     if (step === undefined || !EFFECTS.has(kind)) continue;
     step.effects.push(record);
-    Object.assign(step.changes, facts.changes);
+    Object.assign(step.changes, details.changes);
   }
   return steps;
 }
@@ -82,8 +82,8 @@ export function describeStep(step: Step): TimelineEntry {
 
 const formatBody = (wire: WireMessage) => messageFormatters[wire.method]?.(wire) ?? '…';
 
-function formatCause({ atMs, sentMs = atMs, cause: { facts, kind, text } }: Step): string {
-  const { wire, called } = facts;
+function formatCause({ atMs, sentMs = atMs, cause: { details, kind, text } }: Step): string {
+  const { wire, called } = details;
   if (called?.method === 'snapshot') return `snapshot(${called.args[0]}, …)`;
   if (kind === 'timer') return 'on a timer';
   if (kind === 'disk') return `on disk, ${text.replace(/ \.$/, '')}`;
@@ -96,7 +96,7 @@ function formatCause({ atMs, sentMs = atMs, cause: { facts, kind, text } }: Step
 }
 
 function formatChanges({ effects, changes }: Step): string[] {
-  const before = effects.find(({ kind }) => kind === 'change')?.facts.before;
+  const before = effects.find(({ kind }) => kind === 'change')?.details.before;
   return FIELDS.filter((field) => field in changes).map(
     (field) => `${field} ${before?.[field]} → ${changes[field]}`,
   );
@@ -104,7 +104,7 @@ function formatChanges({ effects, changes }: Step): string[] {
 
 function formatOutputs(effects: Trace): string[] {
   const indices = (name: keyof RaftOutputs) =>
-    effects.flatMap(({ facts: { emitted } }) =>
+    effects.flatMap(({ details: { emitted } }) =>
       emitted?.name === name ? (emitted.value as RaftOutputs['apply']).index : [],
     );
   const applied = indices('apply');
@@ -113,14 +113,14 @@ function formatOutputs(effects: Trace): string[] {
     ...indices('restore').map((index) => `restores ${index}`),
     ...(applied.length > 0 ? [`applies ${list}`] : []),
     ...effects
-      .filter(({ facts }) => facts.answered?.method === 'readIndex')
+      .filter(({ details }) => details.answered?.method === 'readIndex')
       .map(({ text }) => text),
   ];
 }
 
 function formatSends(effects: Trace): string[] {
   const receivers = new Map<string, NodeId[]>();
-  for (const wire of effects.flatMap(({ facts }) => facts.wire ?? [])) {
+  for (const wire of effects.flatMap(({ details }) => details.wire ?? [])) {
     const what = `${wire.kind === 'reply' ? 'replies' : `sends ${wire.method}`} (${formatBody(wire)})`;
     receivers.set(what, [...(receivers.get(what) ?? []), wire.to]);
   }

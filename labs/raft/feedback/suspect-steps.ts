@@ -22,10 +22,10 @@ type Check = (step: StepWithStates) => string | false | undefined;
 /** The term of a message; NaN for a student's own messages that have none. */
 export const termIn = (body: unknown) => (body as { term?: number } | null)?.term ?? Number.NaN;
 const receivedIn = ({ cause }: Step, kind: 'request' | 'reply') =>
-  cause.facts.wire?.kind === kind ? cause.facts.wire : undefined;
-const sentIn = ({ effects }: Step) => effects.flatMap(({ facts }) => facts.wire ?? []);
+  cause.details.wire?.kind === kind ? cause.details.wire : undefined;
+const sentIn = ({ effects }: Step) => effects.flatMap(({ details }) => details.wire ?? []);
 const appliedIn = ({ effects }: Step) =>
-  effects.flatMap(({ facts: { emitted } }) =>
+  effects.flatMap(({ details: { emitted } }) =>
     emitted?.name === 'apply' ? (emitted.value as RaftOutputs['apply']) : [],
   );
 /** The reply to the step's request, if it is sent within the same step. */
@@ -90,7 +90,7 @@ const checkSends: Check = (step) => {
 
 const checkState: Check = (step) => {
   const { node, cause, before, after } = step;
-  if (cause.facts.called?.method === 'snapshot' && after.lastLogIndex !== before.lastLogIndex)
+  if (cause.details.called?.method === 'snapshot' && after.lastLogIndex !== before.lastLogIndex)
     return `snapshot() has moved the end of the log from ${before.lastLogIndex} to ${after.lastLogIndex}: which index may it take, and which entries does it cut?`;
   const last = appliedIn(step).at(-1);
   if (last === undefined) return undefined;

@@ -106,11 +106,11 @@ function diagnoseGet(trace: Trace, isDuring: ReturnType<typeof between>): Diagno
   const replies = trace
     .filter(between(get.atMs, get.reply.atMs))
     .filter(
-      ({ node, kind, facts }) =>
-        node === get.to && kind === 'deliver' && facts.wire?.kind === 'reply',
+      ({ node, kind, details }) =>
+        node === get.to && kind === 'deliver' && details.wire?.kind === 'reply',
     );
   const requests = exchangesOf(trace, () => true).filter(({ args }) =>
-    replies.some(({ facts }) => facts.wire?.args === args),
+    replies.some(({ details }) => details.wire?.args === args),
   );
   return {
     title: `The get, and the requests whose replies reached ${get.to} before it answered${requests.length === 0 ? ' (none)' : ''}`,

@@ -9,7 +9,7 @@ import { formatPosition, messageEntry } from './format.ts';
 
 type Event = Trace[number];
 
-const entryOf = ({ facts: { emitted } }: Event) =>
+const entryOf = ({ details: { emitted } }: Event) =>
   emitted?.name === 'apply' ? (emitted.value as Entry) : undefined;
 const reportedLogEndOf = ({ reply }: Exchange) =>
   (reply?.body as FenceReply | undefined)?.last as LogPosition;
@@ -18,7 +18,7 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
   const [first, second] = firstDisagreement(trace) ?? [];
   if (first === undefined || second === undefined) return undefined;
   const arrived = exchangesOf(trace, () => true).filter(({ arrivedMs }) => arrivedMs !== undefined);
-  const views = trace.flatMap(({ atMs, facts: { emitted } }) =>
+  const views = trace.flatMap(({ atMs, details: { emitted } }) =>
     emitted?.name === 'view' ? { atMs, ...(emitted.value as View) } : [],
   );
   const viewAt = ({ atMs }: Event) => views.findLast((view) => view.atMs <= atMs);

@@ -19,10 +19,10 @@ import {
 } from 'faultlab';
 import type { AppendArgs, AppendReply, Entry, PutResult, View } from '../contract.ts';
 
-const isFsync = ({ facts }: RunEvent) => facts.request?.kind === 'fsync';
+const isFsync = ({ details }: RunEvent) => details.request?.kind === 'fsync';
 
 const isPut = (answer: RunEvent, run: RunRecord) =>
-  answer.kind === 'return' && callOf(run, answer)?.facts.called?.method === 'put';
+  answer.kind === 'return' && callOf(run, answer)?.details.called?.method === 'put';
 
 /** Asks which fsync made a put durable, when group commit shares one among several puts. */
 const groupCommitQuestion = question('group', (run) => {
@@ -69,7 +69,7 @@ interface Overwrite {
 function overwritesIn(run: RunRecord): Overwrite[] {
   const sent = new Map<string, Entry>();
   return run.all('send').flatMap((event) => {
-    const { wire } = event.facts;
+    const { wire } = event.details;
     if (wire?.method !== 'append') return [];
     const { entries } = (wire.kind === 'request' ? wire.body : wire.args) as AppendArgs;
     if (wire.kind === 'request') {
@@ -95,12 +95,15 @@ const overwrittenEntryQuestion = question('replaced', (run) => {
   const { event, before, after } = found;
   const put = run
     .all('call')
-    .find(({ facts }) => facts.called?.method === 'put' && facts.called.args[1] === before.value);
+    .find(
+      ({ details }) => details.called?.method === 'put' && details.called.args[1] === before.value,
+    );
   const answer =
     put && run.all('return', put.node).find((event) => callOf(run, event)?.number === put.number);
   const isOpen = answer === undefined || answer.number > event.number;
   const answered = (what: string) => `${put?.node} had been told ${what}`;
-  const formatResult = (event: RunEvent | undefined) => formatAnswer(event?.facts.answered?.value);
+  const formatResult = (event: RunEvent | undefined) =>
+    formatAnswer(event?.details.answered?.value);
   const open = `nothing: the put of ${put?.node} was still open, because it was on too few disks`;
   if (put === undefined) return undefined;
   return {
@@ -123,12 +126,12 @@ const overwrittenEntryQuestion = question('replaced', (run) => {
 
 /** Asks from which event a deposed primary can tell that it has been replaced. */
 const deposedPrimaryQuestion = question('deposed', (run) => {
-  const views = run.all('emit').filter(({ facts }) => facts.emitted?.name === 'view');
-  const [first, second] = views.map(({ facts }) => facts.emitted?.value as View);
+  const views = run.all('emit').filter(({ details }) => details.emitted?.name === 'view');
+  const [first, second] = views.map(({ details }) => details.emitted?.value as View);
   if (first === undefined || second === undefined || first.primary === second.primary)
     return undefined;
   const { primary } = first;
-  const revealsLaterEpoch = ({ facts: { wire } }: RunEvent) => {
+  const revealsLaterEpoch = ({ details: { wire } }: RunEvent) => {
     const { epoch } = (wire?.body ?? {}) as { epoch?: number };
     return typeof epoch === 'number' && epoch > first.epoch;
   };
@@ -137,7 +140,7 @@ const deposedPrimaryQuestion = question('deposed', (run) => {
   const viewChange = views[1] as RunEvent;
   return {
     text: `At ${seconds(viewChange.atMs)} the view service names ${second.primary} as primary of epoch ${second.epoch}. ${primary}, the primary of epoch ${first.epoch}, does not hear of it at once. Which is the first event from which it can tell that there is a later epoch?`,
-    fact: `${citeEvent(event)}: ${JSON.stringify(event.facts.wire?.body)?.slice(0, 120)}.`,
+    fact: `${citeEvent(event)}: ${JSON.stringify(event.details.wire?.body)?.slice(0, 120)}.`,
     about: [viewChange, event],
     answer: { event },
   };
@@ -147,7 +150,7 @@ const deposedPrimaryQuestion = question('deposed', (run) => {
 function puts(run: RunRecord): Measurement[] {
   return run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
-    const result = answer.facts.answered?.value as PutResult | undefined;
+    const result = answer.details.answered?.value as PutResult | undefined;
     const isDone = isPut(answer, run) && result?.ok === true;
     return call && isDone ? [{ value: answer.atMs - call.atMs, about: [call, answer] }] : [];
   });
@@ -181,7 +184,7 @@ export const explain: readonly Explain[] = [
     questions: [
       overwrittenEntryQuestion,
       deposedPrimaryQuestion,
-      whatHappenedBefore({ pick: ({ facts }) => facts.emitted?.name === 'view' }),
+      whatHappenedBefore({ pick: ({ details }) => details.emitted?.name === 'view' }),
       whatIfCrashed({ pick: isPut }),
       whatAnswerIfLost({
         id: 'reply-lost',

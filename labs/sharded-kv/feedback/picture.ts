@@ -14,7 +14,7 @@ export function statePicture(): StatePicture {
     JSON.stringify([config?.num, [...groups.values()].map(({ num, serving }) => [num, serving])]);
 
   return {
-    update({ node = '', facts: { emitted } }) {
+    update({ node = '', details: { emitted } }) {
       if (emitted === undefined) return false;
       const before = summary();
       if (emitted.name === 'configured') {

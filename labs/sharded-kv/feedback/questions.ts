@@ -33,7 +33,7 @@ import {
 } from '../contract.ts';
 
 const isReturnOf = (method: string) => (event: RunEvent, run: RunRecord) =>
-  event.kind === 'return' && callOf(run, event)?.facts.called?.method === method;
+  event.kind === 'return' && callOf(run, event)?.details.called?.method === method;
 
 const isAppend = isReturnOf('append');
 const isSnapshot = isReturnOf('snapshot');
@@ -46,7 +46,7 @@ function firstApplications(
 ): { event: RunEvent; group: GroupId; serving: Shard[] }[] {
   const lastApplied = new Map<GroupId, number>();
   return run.all('emit').flatMap((event) => {
-    const { emitted } = event.facts;
+    const { emitted } = event.details;
     const group = groupOf(event.node as NodeId);
     if (emitted?.name !== 'applied') return [];
     const { index, serving } = emitted.value as Applied;
@@ -84,7 +84,7 @@ const unservedGap = question('nobody', (run) => {
 /** Asks about an append whose first reply was lost and that was retried at the next owner. */
 const answeredBy = question('answered-by', (run) => {
   const isSuccessReply = (
-    { facts: { wire } }: RunEvent,
+    { details: { wire } }: RunEvent,
     client: NodeId | undefined,
     value: string,
   ) => {
@@ -95,7 +95,7 @@ const answeredBy = question('answered-by', (run) => {
   };
   const candidates = run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
-    const [key = '', value = ''] = (call?.facts.called?.args ?? []) as string[];
+    const [key = '', value = ''] = (call?.details.called?.args ?? []) as string[];
     if (call === undefined || !isAppend(answer, run)) return [];
     const replies = run.all('send').filter((send) => isSuccessReply(send, answer.node, value));
     const groups = new Set(replies.map(({ node = '' }) => groupOf(node)));
@@ -117,7 +117,7 @@ const answeredBy = question('answered-by', (run) => {
 
 /** Asks about a snapshot that moved to the timestamp of a write in its uncertainty interval. */
 const snapshotTimestamp = question('which-time', (run) => {
-  const timeOf = ({ facts: { answered } }: RunEvent): number | undefined => {
+  const timeOf = ({ details: { answered } }: RunEvent): number | undefined => {
     const value = answered?.value as number | Partial<Snapshot> | null | undefined;
     return typeof value === 'number' ? value : value?.at;
   };
@@ -136,7 +136,7 @@ const snapshotTimestamp = question('which-time', (run) => {
   const { call, read, write } = run.draw('which-time').pick(candidates);
   const writeCall = callOf(run, write) ?? write;
   // Also accept the messages with that timestamp: the reply to the write, or to the uncertain read.
-  const carriesTimestamp = ({ kind, facts: { wire } }: RunEvent) => {
+  const carriesTimestamp = ({ kind, details: { wire } }: RunEvent) => {
     const { at, uncertain } = ((wire?.body as { result?: Result } | null)?.result ?? {}) as Result;
     return (kind === 'send' || kind === 'deliver') && [at, uncertain].includes(timeOf(read));
   };
@@ -155,18 +155,18 @@ const snapshotTimestamp = question('which-time', (run) => {
  * Asks about a request that arrived before a split and was executed after it: log order decides.
  */
 const whichShard = question('which-shard', (run) => {
-  const applied = (event: RunEvent) => event.facts.emitted?.value as Applied;
-  const splits = run.all('emit').flatMap(({ facts: { emitted } }) => {
+  const applied = (event: RunEvent) => event.details.emitted?.value as Applied;
+  const splits = run.all('emit').flatMap(({ details: { emitted } }) => {
     return emitted?.name === 'configured' ? (emitted.value as Configured).splits : [];
   });
-  const arrivals = run.all('deliver').filter(({ facts: { wire } }) => wire?.kind === 'request');
+  const arrivals = run.all('deliver').filter(({ details: { wire } }) => wire?.kind === 'request');
   const candidates = run.all('send').flatMap((done) => {
-    const { wire } = done.facts;
+    const { wire } = done.details;
     const { client, seq, operation } = (wire?.args ?? {}) as Partial<RequestArgs>;
     const isOk = (wire?.body as { ok?: boolean } | null)?.ok === true;
     if (wire?.kind !== 'reply' || !isOk || operation?.kind !== 'append') return [];
-    const arrival = arrivals.find(({ node, number, facts }) => {
-      const args = facts.wire?.args as Partial<RequestArgs>;
+    const arrival = arrivals.find(({ node, number, details }) => {
+      const args = details.wire?.args as Partial<RequestArgs>;
       return (
         node === done.node && number < done.number && args.client === client && args.seq === seq
       );
@@ -174,7 +174,7 @@ const whichShard = question('which-shard', (run) => {
     if (arrival === undefined) return [];
     const outputs = run
       .all('emit', done.node)
-      .filter((event) => event.facts.emitted?.name === 'applied');
+      .filter((event) => event.details.emitted?.name === 'applied');
     const before = outputs.findLast(({ number }) => number < arrival.number);
     const between = outputs.filter(
       (event) => event.number > arrival.number && event.number < done.number,
@@ -212,8 +212,8 @@ const transactionsOf = (run: RunRecord): Transaction[] =>
   run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
     if (call === undefined || !isTransact(answer, run)) return [];
-    const [steps = []] = (call.facts.called?.args ?? []) as [(readonly Step[])?];
-    const { values = [] } = (answer.facts.answered?.value ?? {}) as Partial<Committed>;
+    const [steps = []] = (call.details.called?.args ?? []) as [(readonly Step[])?];
+    const { values = [] } = (answer.details.answered?.value ?? {}) as Partial<Committed>;
     return [{ call, answer, steps, values }];
   });
 
@@ -300,7 +300,7 @@ export const explain: readonly Explain[] = [
       whatCaused({ pick: isSlowAppend }),
       whatIfLost({
         pick: isSlowAppend,
-        messages: ({ facts: { wire } }) => wire !== undefined && isBetweenGroups(wire),
+        messages: ({ details: { wire } }) => wire !== undefined && isBetweenGroups(wire),
       }),
     ],
   },

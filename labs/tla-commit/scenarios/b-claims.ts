@@ -24,7 +24,7 @@ const findsTwoOutcomes = (protocol: string, bug: string): ModelCheck => ({
 });
 
 const findsPrematureCommit = (participants: readonly string[]): ModelCheck => ({
-  protocol: 'LabHasty',
+  protocol: 'LabCommitsEarly',
   constants: { Participant: `{${participants.map((name) => `"${name}"`).join(', ')}}` },
   shownBy: 'Unanimous',
   expect: 'break',
@@ -34,7 +34,7 @@ const findsPrematureCommit = (participants: readonly string[]): ModelCheck => ({
 });
 
 const findsSecondDecision = (first: 'committed' | 'aborted'): ModelCheck => ({
-  protocol: 'LabFickle',
+  protocol: 'LabChangesDecision',
   constants: { First: `"${first}"` },
   shownBy: 'DecidesOnce',
   expect: 'break',
@@ -57,10 +57,10 @@ export const claims: Part<SpecificationScenario> = {
       checks: [
         findsTwoOutcomes('LabGivesUp', 'a prepared participant that gives up waiting'),
         findsTwoOutcomes(
-          'LabOptimist',
+          'LabIgnoresAbort',
           'a participant that commits although the decision is to abort',
         ),
-        findsTwoOutcomes('LabLeftAlone', 'participants that disagree while nothing is decided'),
+        findsTwoOutcomes('LabDecidesAlone', 'participants that disagree while nothing is decided'),
         acceptsCorrectProtocol,
       ],
     },

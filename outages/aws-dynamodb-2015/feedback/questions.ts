@@ -27,8 +27,8 @@ interface KeyEvents {
 }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
-  const departures = run.all('emit').filter(({ facts }) => facts.emitted?.name === 'left');
-  const networkRestored = run.all('note').findLast(({ facts }) => facts.words === MARKS.back);
+  const departures = run.all('emit').filter(({ details }) => details.emitted?.name === 'left');
+  const networkRestored = run.all('note').findLast(({ details }) => details.words === MARKS.back);
   const firstDeparture = departures.find(
     ({ number }) => number > (networkRestored?.number ?? Number.POSITIVE_INFINITY),
   );
@@ -37,7 +37,7 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
 }
 
 const requestsOf = (run: RunRecord, server?: string) =>
-  run.all('send', server).filter(({ facts }) => facts.wire?.kind === 'request');
+  run.all('send', server).filter(({ details }) => details.wire?.kind === 'request');
 const eventsInWindow = (events: readonly RunEvent[], fromMs: number, ms: number) =>
   events.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + ms);
 
@@ -47,9 +47,9 @@ const eventsInWindow = (events: readonly RunEvent[], fromMs: number, ms: number)
  */
 function inServiceAtEnd(run: RunRecord): number {
   const outOfService = new Set<string>();
-  for (const { node = '', facts } of run.all('emit')) {
-    if (facts.emitted?.name === 'left') outOfService.add(node);
-    if (facts.emitted?.name === 'confirmed') outOfService.delete(node);
+  for (const { node = '', details } of run.all('emit')) {
+    if (details.emitted?.name === 'left') outOfService.add(node);
+    if (details.emitted?.name === 'confirmed') outOfService.delete(node);
   }
   return run.nodes.filter((node) => node.startsWith('s')).length - outOfService.size;
 }
@@ -57,7 +57,7 @@ function inServiceAtEnd(run: RunRecord): number {
 const departuresAfterRecovery = question('left-later', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const departures = run.all('emit').filter(({ facts }) => facts.emitted?.name === 'left');
+  const departures = run.all('emit').filter(({ details }) => details.emitted?.name === 'left');
   const names = new Set(
     eventsInWindow(departures, keyEvents.networkRestored.atMs, WINDOW_MS).map(({ node }) => node),
   );
@@ -111,7 +111,7 @@ const usefulAnswers = question('answers', (run) => {
   const fromMs = windowStartMs(keyEvents);
   const sent = eventsInWindow(run.all('send', METADATA), fromMs, WINDOW_MS);
   const inTime = eventsInWindow(
-    run.all('emit').filter(({ facts }) => facts.emitted?.name === 'confirmed'),
+    run.all('emit').filter(({ details }) => details.emitted?.name === 'confirmed'),
     fromMs,
     WINDOW_MS,
   );

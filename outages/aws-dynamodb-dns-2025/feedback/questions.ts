@@ -83,7 +83,7 @@ const staleCheck = question('check', (run) => {
   const { write, lateEnactor, plan, endpoint } = keyEvents;
   const request = run
     .all('send', lateEnactor)
-    .findLast((e) => e.facts.method === 'plans' && e.number < write.number);
+    .findLast((e) => e.details.method === 'plans' && e.number < write.number);
   const answer = request && run.arrival(request);
   if (request === undefined || answer === undefined) return undefined;
   return {
@@ -112,7 +112,7 @@ const withoutRemoval = question('without-removal', async (run) => {
   const keyEvents = keyEventsOf(run);
   const send = keyEvents && run.all('send', keyEvents.remover).findLast(isRemoval(keyEvents));
   if (keyEvents === undefined || send === undefined) return undefined;
-  const other = await run.rerun({ drop: [send.facts.message ?? 0] });
+  const other = await run.rerun({ drop: [send.details.message ?? 0] });
   const [actual, rerun] = [emptyAtEnd(run), emptyAtEnd(other)];
   return {
     text: `#${send.number} asks for the removal of plan ${keyEvents.plan}. Had the network lost it, how many endpoints would be without addresses at the end of the run, instead of ${actual}?`,
@@ -130,7 +130,7 @@ function describeRerun(other: KeyEvents | undefined): string {
 
 const isRemoval =
   ({ removal }: KeyEvents) =>
-  ({ facts: { method }, number }: RunEvent) =>
+  ({ details: { method }, number }: RunEvent) =>
     method === 'remove' && number < removal.number;
 
 /** Reruns with the planner stopped, so that no plan becomes old. */

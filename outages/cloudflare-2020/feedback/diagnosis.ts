@@ -36,9 +36,13 @@ function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
  */
 function describeLastHeard(trace: Trace, kind: 'request' | 'reply'): string {
   const heardMs = new Map<NodeId, number>();
-  for (const { atMs, facts } of trace)
-    if (facts.kind === 'deliver' && facts.method === 'appendEntries' && facts.wire.kind === kind)
-      heardMs.set(kind === 'request' ? facts.wire.to : facts.wire.from, atMs);
+  for (const { atMs, details } of trace)
+    if (
+      details.kind === 'deliver' &&
+      details.method === 'appendEntries' &&
+      details.wire.kind === kind
+    )
+      heardMs.set(kind === 'request' ? details.wire.to : details.wire.from, atMs);
   return [...heardMs]
     .map(([node, atMs]) => `${node} at ${formatTimestamp(atMs)}`)
     .sort()
@@ -49,8 +53,8 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   if (about.sinceMs === 0 && finding.ruleId !== 'no-leader') return undefined;
   const rounds = roundsOf(trace);
   const isInWindow = between(about.sinceMs);
-  const roleChanges = trace.filter(({ facts }) =>
-    ['campaigns', 'leads', 'deposed'].includes(facts.emitted?.name ?? ''),
+  const roleChanges = trace.filter(({ details }) =>
+    ['campaigns', 'leads', 'deposed'].includes(details.emitted?.name ?? ''),
   );
   const first = roleChanges.find(isInWindow);
   if (
@@ -77,7 +81,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   }
   const { atMs, node } = first;
   const before = trace.filter(between(0, atMs));
-  if (first.facts.emitted?.name === 'deposed')
+  if (first.details.emitted?.name === 'deposed')
     return {
       title: `When ${node} stepped down`,
       moments: [{ atMs, text: `it was last answered by ${describeLastHeard(before, 'reply')}` }],

@@ -77,7 +77,8 @@ function deposingMessageOf(
   return arrivals.sort((a, b) => b.arrival.number - a.arrival.number)[0];
 }
 
-const termOf = (send: RunEvent) => (send.facts.wire?.body as Partial<RequestVoteArgs> | null)?.term;
+const termOf = (send: RunEvent) =>
+  (send.details.wire?.body as Partial<RequestVoteArgs> | null)?.term;
 
 const deposingMessage = question('teller', (run) => {
   const keyEvents = keyEventsOf(run);
@@ -129,10 +130,10 @@ const campaignLost = question('campaign-lost', async (run) => {
   const { firstCampaign, deposed } = keyEvents;
   const sends = run
     .all('send', firstCampaign.name)
-    .filter(({ facts }) => facts.method === 'requestVote' && facts.wire?.kind === 'request')
+    .filter(({ details }) => details.method === 'requestVote' && details.wire?.kind === 'request')
     .filter((send) => termOf(send) === firstCampaign.term);
   if (sends.length === 0) return undefined;
-  const rerun = await run.rerun({ drop: sends.map(({ facts }) => facts.message ?? 0) });
+  const rerun = await run.rerun({ drop: sends.map(({ details }) => details.message ?? 0) });
   const other = keyEventsOf(rerun);
   const laterMs = Math.round((other?.deposed.event.atMs ?? 0) - deposed.event.atMs);
   if (other === undefined || laterMs <= 0) return undefined;

@@ -40,8 +40,8 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
   const isRestarted = trace
     .filter(between(atMs - FILE_EVERY_MS))
     .some(
-      ({ facts }) =>
-        (facts.emitted?.value as { error?: string } | undefined)?.error === 'restarted',
+      ({ details }) =>
+        (details.emitted?.value as { error?: string } | undefined)?.error === 'restarted',
     );
   return {
     title: 'The last files',
@@ -79,7 +79,7 @@ function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number
     .map(({ reply }) => reply?.body as Health | undefined);
   const botFeatures = trace
     .filter(between(0, first.atMs))
-    .findLast(({ facts }) => facts.called?.method === 'bots')?.facts.called?.args[0];
+    .findLast(({ details }) => details.called?.method === 'bots')?.details.called?.args[0];
   const edges = [...new Set(loads.map(({ to }) => to))];
   const canaryMs = (loads.find(({ to }) => to === edges[CANARIES_MAX]) ?? first).atMs - first.atMs;
   const flaw = flawOf(file, (botFeatures ?? []) as string[]);

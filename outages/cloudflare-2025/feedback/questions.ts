@@ -18,13 +18,13 @@ interface GeneratedFile extends MadeOutput {
 
 function filesOf(run: RunRecord): readonly GeneratedFile[] {
   return run.all('emit', GENERATOR).map((event) => {
-    const { value } = event.facts.emitted as { value: MadeOutput };
+    const { value } = event.details.emitted as { value: MadeOutput };
     return { ...value, event, fits: value.features <= FEATURES_MAX };
   });
 }
 
 const firstDown = (run: RunRecord) =>
-  run.all('emit').find(({ facts }) => facts.emitted?.name === 'down');
+  run.all('emit').find(({ details }) => details.emitted?.name === 'down');
 
 /**
  * The percentage in a row of the chart, at a time or at the end. Row 0 is answered, row 1 judged
@@ -60,12 +60,12 @@ const distinctFeatures = question('different', (run) => {
   const reply = run
     .all('send')
     .findLast(
-      ({ facts, number }) =>
-        facts.wire?.kind === 'reply' &&
-        facts.wire.method === 'features' &&
+      ({ details, number }) =>
+        details.wire?.kind === 'reply' &&
+        details.wire.method === 'features' &&
         number < bad.event.number,
     );
-  const body = reply?.facts.wire?.body as readonly { name: string }[] | undefined;
+  const body = reply?.details.wire?.body as readonly { name: string }[] | undefined;
   if (reply === undefined || body === undefined) return undefined;
   const names = new Set(body.map(({ name }) => name));
   return {
@@ -110,10 +110,10 @@ const queryLost = question('if-lost', async (run) => {
   if (bad === undefined) return undefined;
   const send = run
     .all('send', GENERATOR)
-    .findLast(({ facts, number }) => facts.method === 'features' && number < bad.event.number);
+    .findLast(({ details, number }) => details.method === 'features' && number < bad.event.number);
   if (send === undefined) return undefined;
   const atMs = bad.event.atMs + FILE_EVERY_MS / 2;
-  const other = await run.rerun({ drop: [send.facts.message ?? 0] });
+  const other = await run.rerun({ drop: [send.details.message ?? 0] });
   const [actual, rerun] = [chartValue(run, 0, atMs), chartValue(other, 0, atMs)].map(describeShare);
   return {
     text: `#${send.number} asks the database for the features of file ${bad.version}. Ten seconds later, ${actual} of the visitors are answered. How many would be, had the network lost #${send.number}?`,

@@ -29,11 +29,11 @@ interface KeyEvents {
 }
 
 /** What the cache reports of a value that was put into it, or removed. */
-const cacheChangeOf = ({ facts }: RunEvent) =>
-  (facts.emitted as { value: CacheOutputs['removed'] }).value;
+const cacheChangeOf = ({ details }: RunEvent) =>
+  (details.emitted as { value: CacheOutputs['removed'] }).value;
 
 const emitted = (run: RunRecord, node: string, name: string) =>
-  run.all('emit', node).filter(({ facts }) => facts.emitted?.name === name);
+  run.all('emit', node).filter(({ details }) => details.emitted?.name === name);
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
   const removed = emitted(run, CACHE, 'removed').findLast((e) => isValid(cacheChangeOf(e).value));
@@ -50,7 +50,7 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
   return { filled, removed, by, query, timeout };
 }
 
-const isQuery = ({ facts: { wire } }: RunEvent, kind: 'request' | 'reply') =>
+const isQuery = ({ details: { wire } }: RunEvent, kind: 'request' | 'reply') =>
   wire?.method === 'query' && wire.kind === kind;
 
 const queries = (run: RunRecord) => run.all('send').filter((e) => isQuery(e, 'request'));
@@ -141,7 +141,7 @@ const wastedAnswers = question('wasted', (run) => {
   const done = answers(run).filter(({ answer }) => isInWindow(answer));
   const inTime = run
     .all('emit')
-    .filter((e) => e.facts.emitted?.name === 'answered' && isInWindow(e));
+    .filter((e) => e.details.emitted?.name === 'answered' && isInWindow(e));
   const [first] = done;
   if (first === undefined) return undefined;
   return {

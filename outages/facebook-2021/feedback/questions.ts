@@ -9,7 +9,7 @@ const DATA_CENTRES = ['d1', 'd2', 'd3'];
 const PROBE_EVERY_MS = 5000;
 
 const emitted = (run: RunRecord, name: string) =>
-  run.all('emit').filter(({ facts }) => facts.emitted?.name === name);
+  run.all('emit').filter(({ details }) => details.emitted?.name === name);
 
 const withdrawals = (run: RunRecord) => emitted(run, 'withdrawn');
 
@@ -47,7 +47,7 @@ const lostProbes = question('grounds', (run) => {
   const { node } = last;
   const probes = run
     .all('send', node)
-    .filter((e) => e.facts.method === 'probe' && e.facts.wire?.kind === 'request');
+    .filter((e) => e.details.method === 'probe' && e.details.wire?.kind === 'request');
   const unanswered = probes.filter((e) => e.number < last.number && run.arrival(e) === undefined);
   if (unanswered.length === 0) return undefined;
   return {

@@ -25,7 +25,7 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
   const isRecent = between(atMs - WINDOW_MS);
   const answers = trace
     .filter(isRecent)
-    .flatMap(({ kind, facts: { wire } }) =>
+    .flatMap(({ kind, details: { wire } }) =>
       kind === 'send' && wire?.method === 'mayStart' && wire.kind === 'reply' ? wire : [],
     );
   const granted = answers.filter(({ body }) => body === true).length;
@@ -47,8 +47,8 @@ function startStatsOf(trace: Trace, isRecent: ReturnType<typeof between>): Start
   const starting = new Set<NodeId>();
   const grantedMs = new Map<NodeId, number>();
   for (const record of trace) {
-    const { atMs, node = '', kind, facts } = record;
-    const { wire, emitted } = facts;
+    const { atMs, node = '', kind, details } = record;
+    const { wire, emitted } = details;
     if (kind === 'deliver' && wire?.method === 'mayStart' && wire.body === true)
       grantedMs.set(node, atMs);
     if (kind === 'crash' || emitted?.name === 'up' || emitted?.name === 'down')

@@ -25,8 +25,8 @@ interface KeyEvents {
 }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
-  const blankWritten = run.events.find(({ facts }) => facts.words === MARKS.written);
-  const reverted = run.events.find(({ facts }) => facts.words === MARKS.back);
+  const blankWritten = run.events.find(({ details }) => details.words === MARKS.written);
+  const reverted = run.events.find(({ details }) => details.words === MARKS.back);
   return blankWritten === undefined || reverted === undefined
     ? undefined
     : { blankWritten, reverted };
@@ -35,14 +35,14 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
 const tasksOf = (run: RunRecord) => run.nodes.filter((node) => node.startsWith('t'));
 
 const outputEvents = (run: RunRecord, name: string, task?: string) =>
-  run.all('emit', task).filter(({ facts }) => facts.emitted?.name === name);
-const reasonOf = ({ facts }: RunEvent) =>
-  (facts.emitted?.value as { readonly reason?: string } | undefined)?.reason;
+  run.all('emit', task).filter(({ details }) => details.emitted?.name === name);
+const reasonOf = ({ details }: RunEvent) =>
+  (details.emitted?.value as { readonly reason?: string } | undefined)?.reason;
 const between = (events: readonly RunEvent[], fromMs: number, toMs: number) =>
   events.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
 
 /** Whether an event sends or delivers the reply to a read. */
-const isReadReply = ({ facts: { wire } }: RunEvent) =>
+const isReadReply = ({ details: { wire } }: RunEvent) =>
   wire?.kind === 'reply' && wire.method === 'read';
 
 /** The start of a window in the middle of the outage. All counts use the same one. */
@@ -133,9 +133,9 @@ type RerunOptions = Parameters<RunRecord['rerun']>[0];
 /** How many tasks serve at the end: those that never went down, or have come up since. */
 function servingAtEnd(run: RunRecord): number {
   const down = new Set<string>();
-  for (const { node = '', facts } of run.all('emit')) {
-    if (facts.emitted?.name === 'down') down.add(node);
-    if (facts.emitted?.name === 'up') down.delete(node);
+  for (const { node = '', details } of run.all('emit')) {
+    if (details.emitted?.name === 'down') down.add(node);
+    if (details.emitted?.name === 'up') down.delete(node);
   }
   return tasksOf(run).length - down.size;
 }

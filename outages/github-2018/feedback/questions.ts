@@ -72,7 +72,7 @@ const oldPrimaryStopped = question('told', (run) => {
   if (keyEvents === undefined) return undefined;
   const follow = run
     .all('send', 'k1')
-    .filter(({ facts: { wire } }) => wire?.method === 'follow' && wire.to === 'e1')
+    .filter(({ details: { wire } }) => wire?.method === 'follow' && wire.to === 'e1')
     .find((send) => send.number > keyEvents.promotion.number);
   const arrival = follow && run.arrival(follow);
   if (follow === undefined || arrival === undefined) return undefined;
@@ -125,9 +125,11 @@ const promotionLost = question('promotion-lost', async (run) => {
   const keyEvents = keyEventsOf(run);
   const send = run
     .all('send', 'k1')
-    .findLast((e) => e.facts.method === 'promote' && e.number < (keyEvents?.promotion.number ?? 0));
+    .findLast(
+      (e) => e.details.method === 'promote' && e.number < (keyEvents?.promotion.number ?? 0),
+    );
   if (keyEvents === undefined || send === undefined) return undefined;
-  const other = keyEventsOf(await run.rerun({ drop: [send.facts.message ?? 0] }));
+  const other = keyEventsOf(await run.rerun({ drop: [send.details.message ?? 0] }));
   const laterMs = other === undefined ? 0 : other.promotion.atMs - keyEvents.promotion.atMs;
   if (other === undefined || laterMs <= 0) return undefined;
   return {

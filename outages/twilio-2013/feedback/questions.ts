@@ -72,7 +72,7 @@ const trustedRead = question('believed', (run) => {
     .all('send', keyEvents.worker)
     .findLast(
       (e) =>
-        e.facts.method === 'balance' &&
+        e.details.method === 'balance' &&
         e.number < first.event.number &&
         isAboutAccount(e, keyEvents),
     );
@@ -87,7 +87,7 @@ const trustedRead = question('believed', (run) => {
 });
 
 /** Whether a message to the store or the gateway is about the chosen account. */
-const isAboutAccount = ({ facts: { wire } }: RunEvent, { account }: KeyEvents) =>
+const isAboutAccount = ({ details: { wire } }: RunEvent, { account }: KeyEvents) =>
   (wire?.body as { readonly account?: string } | null)?.account === account;
 
 const refusedCredit = question('refused-after', (run) => {
@@ -113,7 +113,7 @@ const chargeRequestLost = question('without-one', async (run) => {
     .all('send', keyEvents.worker)
     .findLast(
       (e) =>
-        e.facts.method === 'charge' &&
+        e.details.method === 'charge' &&
         e.number < third.event.number &&
         isAboutAccount(e, keyEvents),
     );
@@ -125,7 +125,10 @@ const chargeRequestLost = question('without-one', async (run) => {
         event.atMs >= (keyEvents.charges[0]?.event.atMs ?? 0) &&
         event.atMs <= until.atMs,
     ).length;
-  const [actual, rerun] = [count(run), count(await run.rerun({ drop: [send.facts.message ?? 0] }))];
+  const [actual, rerun] = [
+    count(run),
+    count(await run.rerun({ drop: [send.details.message ?? 0] })),
+  ];
   return {
     text: `#${send.number} asks for a charge of ${keyEvents.account}. Had the network lost it, how many times would this card have been charged until ${seconds(until.atMs)}, instead of ${actual}?`,
     fact: `Run again without #${send.number}: ${rerun} times. The worker waits 2 s for an answer, gives the usage back, and is handed it again 5 s later; all that follows is later, too.`,

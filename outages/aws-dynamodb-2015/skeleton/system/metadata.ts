@@ -4,9 +4,9 @@
  * and in which order.
  */
 import { Admission } from '../admit.ts';
-import type { MetadataContext, Question, Settings } from '../contract.ts';
+import type { MetadataContext, MetadataRequest, Settings } from '../contract.ts';
 
-interface PendingQuestion extends Question {
+interface PendingQuestion extends MetadataRequest {
   /** The key to the reply. `Admission` sees only this, so no reply leaves without the work. */
   readonly ticket: object;
 }

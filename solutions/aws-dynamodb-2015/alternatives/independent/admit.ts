@@ -1,9 +1,9 @@
 /**
  * Keeps one request for each server, and serves the server whose last answer is the oldest first.
  */
-import type { Question } from './contract.ts';
+import type { MetadataRequest } from './contract.ts';
 
-export class Admission<Q extends Question> {
+export class Admission<Q extends MetadataRequest> {
   readonly #latest = new Map<string, Q>();
   readonly #answeredAtMs = new Map<string, number>();
 

@@ -9,9 +9,9 @@ import type {
   CounterLike,
   GossipContext,
   GossipLike,
-  Lost,
   MapLike,
   NamesLike,
+  OnNameLost,
   RegisterLike,
   SetLike,
   SharedContext,
@@ -436,12 +436,12 @@ const isUpTo = (upTo: Readonly<Record<string, number>>, tag: Tag) =>
 type Claims = readonly string[];
 
 export class ClaimSetNames implements NamesLike<Claims> {
-  readonly #lost: Lost;
+  readonly #lost: OnNameLost;
   readonly #claims = new Set<string>();
   /** The claims that this leader granted and that have not been lost yet. */
   readonly #own = new Set<string>();
 
-  constructor(_leader: string, lost: Lost) {
+  constructor(_leader: string, lost: OnNameLost) {
     this.#lost = lost;
   }
 

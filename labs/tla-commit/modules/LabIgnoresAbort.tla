@@ -1,4 +1,4 @@
------------------------------ MODULE LabOptimist ----------------------------
+--------------------------- MODULE LabIgnoresAbort --------------------------
 \* Wrong: a participant commits without being told, once the coordinator has decided and all have prepared.
 EXTENDS LabPhases
 

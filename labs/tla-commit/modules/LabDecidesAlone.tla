@@ -1,4 +1,4 @@
----------------------------- MODULE LabLeftAlone ----------------------------
+--------------------------- MODULE LabDecidesAlone --------------------------
 \* Wrong: the coordinator never decides, and each participant picks an outcome once all have prepared.
 EXTENDS LabPhases
 

@@ -1,4 +1,4 @@
------------------------------- MODULE LabFickle -----------------------------
+------------------------- MODULE LabChangesDecision -------------------------
 \* Wrong: the coordinator takes back a decision, First, that only the client knows of. Each single state looks right.
 EXTENDS LabPhases
 

@@ -1,9 +1,9 @@
------------------------------- MODULE LabHasty ------------------------------
+--------------------------- MODULE LabCommitsEarly --------------------------
 \* Wrong: the coordinator commits with one vote missing. It is lucky, as everybody prepares in the end.
 EXTENDS LabPhases
 
-Hurry == decision = "none" /\ (\E p \in Participant : Participant \ {p} \subseteq Who("prepared")) /\ Decision("committed")
+CommitEarly == decision = "none" /\ (\E p \in Participant : Participant \ {p} \subseteq Who("prepared")) /\ Decision("committed")
 Obey(p) == state[p] = "prepared" /\ Learn(p, "committed")
-Next == Hurry \/ \E p \in Participant : Prepare(p) \/ Tell(p) \/ Obey(p)
+Next == CommitEarly \/ \E p \in Participant : Prepare(p) \/ Tell(p) \/ Obey(p)
 Spec == Init /\ [][Next]_vars /\ WF_vars(Next)
 =============================================================================
