@@ -262,6 +262,26 @@ export default defineMutants([
     const voteGranted = !isLearner && args.term === this.#term && isFree`,
   }),
 
+  raft('refusal-term-ignored', {
+    bug: 'A candidate ignores the term of a refused pre-vote, so the longest log stays in an old term.',
+    killedBy: 'B7',
+    find: 'if (reply.term > this.#term) this.#stepDown(reply.term);',
+    replace: '',
+  }),
+  raft('learner-vote-not-saved', {
+    bug: 'A server that takes itself for no voter writes its term, but not its vote.',
+    killedBy: 'B7',
+    find: 'votedFor: this.#votedFor, snapshot',
+    replace:
+      'votedFor: isVoter(this.#log.latest.configuration, node.id) ? this.#votedFor : null, snapshot',
+  }),
+  leader('own-copy-counts-before-fsync', {
+    bug: 'A leader counts its own copy of an entry that it is still writing.',
+    killedBy: 'B7',
+    find: 'this.#quorumValue(this.#durableIndex,',
+    replace: 'this.#quorumValue(this.#log.lastIndex,',
+  }),
+
   // ── Part C: joint consensus ───────────────────────────────────────────────────────────────────
   quorum('jumps-to-the-new-voters', {
     bug: 'Any change is made in one step.',
@@ -278,7 +298,7 @@ export default defineMutants([
   }),
   leader('leaves-joint-too-early', {
     bug: 'The second entry is appended at the next commit, whichever entry that is.',
-    killedBy: 'C4',
+    killedBy: 'C3',
     find: '    if (index > this.#server.commitIndex()) return;\n    if (isJoint',
     replace:
       '    if (index > this.#server.commitIndex() && !isJoint(configuration)) return;\n    if (isJoint',
@@ -321,6 +341,20 @@ export default defineMutants([
     killedBy: 'C3',
     find: 'new Set([id])',
     replace: 'new Set(latest.configuration.learners.includes(id) ? [] : [id])',
+  }),
+
+  raft('old-voter-stops-campaigning', {
+    bug: 'An old voter stops campaigning as soon as it has the entry that leaves joint consensus.',
+    killedBy: 'C3',
+    find: 'isVoter(previous, this.#node.id)',
+    replace: 'previous.voters.includes(this.#node.id)',
+  }),
+  leader('demoted-voters-dropped', {
+    bug: 'The entry that leaves joint consensus drops the old voters from the learners too.',
+    killedBy: 'C3',
+    find: '{ ...configuration, oldVoters: [] }',
+    replace:
+      '{ ...configuration, oldVoters: [], learners: configuration.learners.filter((id) => !configuration.oldVoters.includes(id)) }',
   }),
 
   // ── Part D: snapshots ─────────────────────────────────────────────────────────────────────────
@@ -410,6 +444,13 @@ export default defineMutants([
       },
     ],
   },
+
+  leader('reply-confirms-newer-snapshot', {
+    bug: 'The reply to a snapshot counts for the one that the leader has by then.',
+    killedBy: 'D2',
+    find: 'endIndex: index }',
+    replace: 'endIndex: this.#log.snapshot.index }',
+  }),
 
   // ── Part E: the transfer of leadership ────────────────────────────────────────────────────────
   leader('timeout-now-at-once', {

@@ -2,7 +2,7 @@
 import type { Connectivity, SimulatedClause } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { LAG_MAX } from '../contract.ts';
-import { isQuorum, isSame } from './configurations.ts';
+import { isQuorum } from './configurations.ts';
 import { MESSAGE_DELAY_MAX_MS } from './envelope.ts';
 import { PROGRESS_MS, REMOVAL_MS, SNAPSHOT_MS, TRANSFER_MS } from './limits.ts';
 import { observedOf } from './observed.ts';
@@ -47,7 +47,7 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
   { id: 'learner-campaigns', text: 'A server that has never been a voter asks for no vote.' },
   {
     id: 'commit-without-quorum',
-    text: 'An entry is committed only when a quorum of the leader’s configuration has confirmed it or a later one, of the leader’s term.',
+    text: 'An entry is committed only when a quorum of the leader’s configuration has confirmed it or a later one, of the leader’s term. The leader’s own copy counts once it is durable.',
   },
   {
     id: 'agreement',
@@ -119,14 +119,12 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
  */
 function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): void {
   const operator = operatorOf(cluster);
-  const { entries, states } = observedOf(cluster);
+  const observed = observedOf(cluster);
   operator.isSettling = true;
   cluster.run(MESSAGE_DELAY_MAX_MS);
-  const isUndecided = [...states.values()].some(({ lastLogIndex, lastLogTerm, configuration }) => {
-    const latest = entries.latestAt(lastLogIndex, lastLogTerm);
-    const isApplied = latest && latest.index <= entries.committed.index;
-    return !isApplied && !isSame(configuration, operator.committed);
-  });
+  const isUndecided = [...observed.states.values()].some((state) =>
+    observed.hasLaterConfiguration(state),
+  );
   const componentOf = (node: string) =>
     links.running.filter((other) => other === node || links.areConnected(node, other));
   const isUndisturbed = (nodes: readonly string[]) =>

@@ -1,7 +1,26 @@
 /** What the invariants have seen of a run. Scenarios read it too. */
 import type { InvariantContext, NodeId } from 'faultlab';
-import { initialConfiguration, type LogIndex, type RaftState, type Term } from '../contract.ts';
+import {
+  initialConfiguration,
+  type LogIndex,
+  type Members,
+  type RaftState,
+  type Term,
+} from '../contract.ts';
+import { isSame } from './configurations.ts';
 import { KnownEntries } from './known-entries.ts';
+
+/** What the grader knows of one term's leader. */
+export interface Leadership {
+  readonly leader: NodeId;
+  readonly term: Term;
+  /** The index of the first entry of this term. */
+  readonly firstIndex: LogIndex;
+  /** The index of its latest configuration, or a lower one if it was appended with other entries. */
+  configurationIndex: LogIndex;
+  /** How far each server has confirmed this leader's log. The leader has an entry too. */
+  readonly matchIndex: Map<NodeId, LogIndex>;
+}
 
 class Observed {
   readonly entries: KnownEntries;
@@ -11,7 +30,17 @@ class Observed {
   readonly appliedIndex = new Map<NodeId, LogIndex>();
   /** The snapshot that each server last restored in its current incarnation. */
   readonly restoredIndex = new Map<NodeId, LogIndex>();
-  readonly leaders = new Map<Term, NodeId>();
+  /** The last snapshot that each server has taken in its current incarnation. */
+  readonly snapshotIndex = new Map<NodeId, LogIndex>();
+  /** The snapshot that each server has had the time to write, and so must restore after any crash. */
+  readonly durableSnapshotIndex = new Map<NodeId, LogIndex>();
+  /** The first entry that each leader has taken from the operator since its last fsync. */
+  readonly unsyncedIndex = new Map<NodeId, LogIndex>();
+  /** The index that `propose` has returned for each command. */
+  readonly proposedIndex = new Map<string | null, LogIndex>();
+  readonly leaderships = new Map<Term, Leadership>();
+  /** The members that the operator has last asked for. */
+  requested: Members | undefined;
   /** When a leader has last sent entries, a heartbeat or a snapshot to each server. */
   readonly lastSentToMs = new Map<NodeId, number>();
   /** The highest index that the replies of a quorum prove to be committed. */
@@ -23,6 +52,13 @@ class Observed {
     const [id = '', ...peers] = nodes;
     this.nodes = nodes;
     this.entries = new KnownEntries(initialConfiguration({ id, peers }));
+  }
+
+  /** Whether the configuration of a server may be later than the last committed one. */
+  hasLaterConfiguration({ lastLogIndex, lastLogTerm, configuration }: RaftState): boolean {
+    const { committed } = this.entries;
+    const index = this.entries.latestAt(lastLogIndex, lastLogTerm)?.index ?? Infinity;
+    return index > committed.index && !isSame(configuration, committed.configuration);
   }
 }
 

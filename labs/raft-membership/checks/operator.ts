@@ -5,8 +5,8 @@
  */
 import { type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { leaderAmong, without } from '../../kit/nodes.ts';
-import type { Configuration, LogIndex, Members } from '../contract.ts';
+import { without } from '../../kit/nodes.ts';
+import type { Configuration, LogIndex, Members, RaftState } from '../contract.ts';
 import {
   formatConfiguration,
   hasMembers,
@@ -53,9 +53,10 @@ class Operator {
   propose(node: NodeId): string {
     const command = `c${++this.#commandCount}`;
     const before = this.#stateIfRunning(node);
-    const answer = this.#cluster.invoke(node, 'propose', command);
+    const answer = this.#append(node, before, () => this.#cluster.invoke(node, 'propose', command));
     const after = this.#cluster.inspect(node);
     if (before === undefined || after === undefined) return command;
+    if (answer?.isLeader) this.#observed.proposedIndex.set(command, answer.index);
     const isTrue = answer?.isLeader
       ? before.role === 'leader' && answer.index > before.lastLogIndex
       : after.lastLogIndex === before.lastLogIndex;
@@ -73,7 +74,10 @@ class Operator {
   requestChange(node: NodeId, members: Members): boolean {
     const before = this.#stateIfRunning(node);
     if (before === undefined) return false;
-    const answer = this.#cluster.invoke(node, 'changeMembers', members);
+    this.#observed.requested = members;
+    const answer = this.#append(node, before, () =>
+      this.#cluster.invoke(node, 'changeMembers', members),
+    );
     const after = this.#cluster.inspect(node)?.configuration;
     if (after === undefined) return false;
     const isTrue = answer
@@ -81,7 +85,8 @@ class Operator {
       : isSame(before.configuration, after);
     this.#expectAnswer(
       isTrue && typeof answer === 'boolean',
-      `${node}, a ${before.role} with ${formatConfiguration(before.configuration)}, was asked for ${formatConfiguration(members)}; it returned ${answer}, and has ${formatConfiguration(after)}`,
+      () =>
+        `${node}, a ${before.role} with ${formatConfiguration(before.configuration)}, was asked for ${formatConfiguration(members)}; it returned ${answer}, and has ${formatConfiguration(after)}`,
     );
     return answer === true;
   }
@@ -95,11 +100,13 @@ class Operator {
     const { role, configuration } = before;
     this.#expectAnswer(
       typeof answer === 'boolean',
-      `${node}, a ${role}, was asked to hand over to ${to}; it returned ${answer}, not true or false`,
+      () =>
+        `${node}, a ${role}, was asked to hand over to ${to}; it returned ${answer}, not true or false`,
     );
     this.#expectAnswer(
       !answer || (role === 'leader' && to !== node && isVoter(configuration, to)),
-      `${node}, a ${role} with ${formatConfiguration(configuration)}, has agreed to hand its leadership to ${to}`,
+      () =>
+        `${node}, a ${role} with ${formatConfiguration(configuration)}, has agreed to hand its leadership to ${to}`,
     );
     return answer === true;
   }
@@ -108,19 +115,32 @@ class Operator {
   snapshot(node: NodeId, upTo = Infinity): LogIndex {
     const index = Math.min(upTo, this.#observed.appliedIndex.get(node) ?? 0);
     if (index > 0) this.#cluster.invoke(node, 'snapshot', index, snapshotDataAt(index));
+    const { snapshotIndex } = this.#observed;
+    snapshotIndex.set(node, Math.max(index, snapshotIndex.get(node) ?? 0));
     return index;
+  }
+
+  /** Makes a call that may append an entry, which cannot be durable before the next fsync. */
+  #append<Answer>(node: NodeId, before: RaftState | undefined, call: () => Answer): Answer {
+    const { unsyncedIndex, states } = this.#observed;
+    if (before === undefined || unsyncedIndex.has(node)) return call();
+    unsyncedIndex.set(node, before.lastLogIndex + 1);
+    const answer = call();
+    if (states.get(node)?.lastLogIndex === before.lastLogIndex) unsyncedIndex.delete(node);
+    return answer;
   }
 
   #stateIfRunning(node: NodeId) {
     return this.#cluster.isPaused(node) ? undefined : this.#cluster.inspect(node);
   }
 
-  #expectAnswer(holds: boolean, evidence: string): void {
-    this.#cluster.expect(holds, {
+  #expectAnswer(holds: boolean, describe: () => string): void {
+    if (holds) return;
+    this.#cluster.fail({
       kind: 'contract',
       ruleId: 'wrong-answer',
       rule: 'changeMembers and transferLeadership return true exactly when a leader has begun what is allowed (contract, RaftNode)',
-      evidence,
+      evidence: describe(),
       lookAt: 'what is checked before the answer, and what is changed although it is false?',
     });
   }
@@ -156,12 +176,14 @@ class Operator {
       commands.add(this.propose(leader));
       return this.#cluster.runUntil(isCommitted, COMMAND_MS);
     });
-    this.#cluster.expect(hasCommitted, {
-      ruleId: 'no-commit',
-      rule: 'A connected quorum commits commands (handout, The contract)',
-      evidence: this.#describeWait(among, 'no new command is applied'),
-      lookAt: 'does the leader take the command, and whose copies is it waiting for?',
-    });
+    if (!hasCommitted)
+      this.#cluster.fail({
+        kind: 'liveness',
+        ruleId: 'no-commit',
+        rule: 'A connected quorum commits commands (handout, The contract)',
+        evidence: this.#describeWait(among, 'no new command is applied'),
+        lookAt: 'does the leader take the command, and whose copies is it waiting for?',
+      });
     const behind = () =>
       membersOf(this.committed).filter(
         (node) =>
@@ -203,12 +225,17 @@ class Operator {
         (configuration && hasMembers(configuration, members)) || this.requestChange(asked, members)
       );
     });
-    this.#cluster.expect(isAccepted, {
-      ruleId: 'change-refused',
-      rule: 'A leader accepts a change that is allowed (handout, The contract)',
-      evidence: this.#describeWait(among, `${asked} still refuses ${formatConfiguration(members)}`),
-      lookAt: 'which condition of changeMembers stays false, and what would make it true?',
-    });
+    if (!isAccepted)
+      this.#cluster.fail({
+        kind: 'liveness',
+        ruleId: 'change-refused',
+        rule: 'A leader accepts a change that is allowed (handout, The contract)',
+        evidence: this.#describeWait(
+          among,
+          `${asked} still refuses ${formatConfiguration(members)}`,
+        ),
+        lookAt: 'which condition of changeMembers stays false, and what would make it true?',
+      });
     return asked;
   }
 
@@ -245,18 +272,25 @@ class Operator {
       const { voters, learners } = this.committed;
       this.change({ voters, learners: [...learners, ...nonMembers] }, among);
     }
+    this.finishChange(members, among);
+    return this.commit(among);
+  }
+
+  /** Makes a change whose new voters are learners, without a command. */
+  finishChange(members: Members, among = this.#cluster.nodes): void {
     // A change is lost with its leader, which a server that has been cut off may depose.
     for (let tries = 0; tries < 5 && !hasMembers(this.committed, members); tries++) {
       this.beginChange(() => members, among);
       this.awaitStable(among);
     }
-    this.#cluster.expect(hasMembers(this.committed, members), {
+    if (hasMembers(this.committed, members)) return;
+    this.#cluster.fail({
+      kind: 'liveness',
       ruleId: 'change-unfinished',
       rule: 'A change that has begun ends by itself, under whichever leader (thesis §4.3)',
       evidence: `${formatConfiguration(members)} was accepted five times, and each time the cluster went back to ${formatConfiguration(this.committed)}`,
       lookAt: 'why does the leader lose its leadership before this configuration is committed?',
     });
-    return this.commit(among);
   }
 
   /** Tries something on the present leader until it succeeds, or the time for progress is over. */
@@ -272,7 +306,10 @@ class Operator {
 
   #leaderAmong(among: readonly NodeId[]): NodeId | undefined {
     const claimants = among.filter((node) => this.#observed.states.get(node)?.role === 'leader');
-    return leaderAmong(this.#cluster, claimants);
+    const termOf = (node: NodeId) => this.#observed.states.get(node)?.term ?? 0;
+    return claimants
+      .filter((node) => this.#cluster.isUp(node) && !this.#cluster.isPaused(node))
+      .sort((a, b) => termOf(b) - termOf(a))[0];
   }
 
   #describeWait(among: readonly NodeId[], what: string): string {

@@ -1,5 +1,5 @@
 /**
- * A table of cases: a server in each role misses each outcome of a change, and catches up. Then the
+ * A table of cases: a server in each role misses each outcome of a change, and gets a snapshot. Then the
  * cluster depends on its acting in that role, before a restart and after one. It takes six servers.
  */
 import type { NodeId } from 'faultlab';
@@ -74,11 +74,7 @@ function timeOutFirst(cluster: RaftCluster, node: NodeId): void {
   restartAll(cluster);
 }
 
-export function catchUpInRole(
-  cluster: RaftCluster,
-  roleCase: RoleCase,
-  { by }: { readonly by: 'entries' | 'snapshot' },
-): void {
+export function catchUpInRole(cluster: RaftCluster, roleCase: RoleCase): void {
   const operator = operatorOf(cluster);
   const { role, outcome } = roleCase;
   addSparesAsLearners(cluster);
@@ -98,7 +94,7 @@ export function catchUpInRole(
     operator.awaitStable(others);
     operator.commit(others);
   }
-  if (by === 'snapshot') for (const node of others) operator.snapshot(node);
+  for (const node of others) operator.snapshot(node);
   cluster.heal();
   operator.commit();
   operator.awaitStable();

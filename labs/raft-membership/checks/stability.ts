@@ -3,7 +3,7 @@ import { type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { formatConfiguration, isVoter, membersOf } from './configurations.ts';
-import { PROGRESS_MS, REMOVAL_MS, TRANSFER_MS } from './limits.ts';
+import { PROGRESS_MS, REMOVAL_MS, SNAPSHOT_MS, TRANSFER_MS } from './limits.ts';
 import { observedOf } from './observed.ts';
 import { operatorOf } from './operator.ts';
 import type { RaftCluster } from './types.ts';
@@ -28,8 +28,13 @@ export function expectLeaderStays(cluster: RaftCluster, leader: NodeId, watchMs 
 /** Needs a fully connected network and a finished change. Returns the leader. */
 export function expectStableLeader(cluster: RaftCluster, watchMs = WATCH_MS): NodeId {
   const operator = operatorOf(cluster);
-  cluster.run(REMOVAL_MS);
-  const leader = operator.commit();
+  const first = operator.awaitLeader();
+  const isDeposed = () => observedOf(cluster).states.get(first)?.role !== 'leader';
+  const endMs = cluster.nowMs + REMOVAL_MS;
+  const isReplaced = cluster.runUntil(isDeposed, REMOVAL_MS);
+  cluster.run(Math.max(0, endMs - cluster.nowMs));
+  // A command shows that all follow a new leader, but could remind the old one of what it has left undone.
+  const leader = isReplaced ? operator.commit() : first;
   const { committed } = operator;
   cluster.expect(isVoter(committed, leader), {
     ruleId: 'removed-leader-stays',
@@ -49,15 +54,15 @@ export function expectStableLeader(cluster: RaftCluster, watchMs = WATCH_MS): No
     evidence: `${leader} has ${formatConfiguration(committed)}, and still sends appendEntries to ${sortNodes(served)}`,
     lookAt: 'where does the list of followers come from, and when does it shrink?',
   });
-  return leader;
+  return operator.commit();
 }
 
 /** Needs a stable leader that reaches `to`, which is another voter. */
 export function expectTransfer(cluster: RaftCluster, leader: NodeId, to: NodeId): void {
-  const { leaders } = observedOf(cluster);
+  const { leaderships } = observedOf(cluster);
   const term = cluster.inspect(leader)?.term ?? 0;
   const isAccepted = operatorOf(cluster).requestTransfer(leader, to);
-  const successor = () => [...leaders].find(([each]) => each > term)?.[1];
+  const successor = () => [...leaderships.values()].find((each) => each.term > term)?.leader;
   if (isAccepted) cluster.runUntil(() => successor() !== undefined, TRANSFER_MS);
   const outcome = successor()
     ? `${successor()} has won the next election`
@@ -68,6 +73,21 @@ export function expectTransfer(cluster: RaftCluster, leader: NodeId, to: NodeId)
     evidence: `${leader} was asked to hand over to ${to}, and ${isAccepted ? outcome : 'has refused'}`,
     lookAt: 'is the target’s log complete when it campaigns, and may the others vote for it?',
   });
+}
+
+export const SNAPSHOT_LOST = {
+  ruleId: 'snapshot-lost',
+  rule: 'A server that restarts begins with its last snapshot (contract, restore)',
+  lookAt: 'what is written when a snapshot is taken or received, and what is read at a boot?',
+};
+
+/** Needs running servers with fast disks. From now on, an invariant holds them to their snapshots. */
+export function awaitDurableSnapshots(cluster: RaftCluster): void {
+  const { snapshotIndex, restoredIndex, durableSnapshotIndex } = observedOf(cluster);
+  const snapshots = [...snapshotIndex, ...restoredIndex];
+  cluster.run(SNAPSHOT_MS);
+  for (const [node, index] of snapshots)
+    durableSnapshotIndex.set(node, Math.max(index, durableSnapshotIndex.get(node) ?? 0));
 }
 
 /** After a restart, each of `nodes` must begin with a snapshot of at least `index`. */
@@ -81,10 +101,8 @@ export function expectRestored(
   cluster.expect(
     cluster.runUntil(() => missing().length === 0, PROGRESS_MS),
     {
-      ruleId: 'snapshot-lost',
-      rule: 'A server that restarts begins with its last snapshot (contract, restore)',
+      ...SNAPSHOT_LOST,
       evidence: `${sortNodes(missing())} had a snapshot of index ${index} before the restart, and reported no restore of it`,
-      lookAt: 'what is written when a snapshot is taken or received, and what is read at a boot?',
     },
   );
 }

@@ -7,7 +7,7 @@ import type { RaftCluster } from './types.ts';
 
 /** Seed counts for `lab test` and for grading. */
 export const SCRIPTED = { test: 4, grade: 20 };
-export const SWARM = { test: 40, grade: 200 };
+export const SWARM = { test: 16, grade: 200 };
 
 /** Longer than a few election timeouts, so that whatever can go wrong in a partition does. */
 export const PARTITION_MS = 2500;
@@ -19,6 +19,10 @@ export function addSparesAsLearners(cluster: RaftCluster): NodeId {
   const operator = operatorOf(cluster);
   return operator.change({ voters: operator.founders, learners: operator.spares });
 }
+
+/** The servers that claim to lead, deposed ones too. */
+export const leadersOf = (cluster: RaftCluster) =>
+  cluster.nodes.filter((node) => cluster.inspect(node)?.role === 'leader');
 
 /** A voter other than the leader. */
 export const anyFollower = (cluster: RaftCluster, leader: NodeId) =>

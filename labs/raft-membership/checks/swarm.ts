@@ -10,10 +10,8 @@ import { hasMembers, membersOf } from './configurations.ts';
 import { envelope, type MembershipInput, type Request } from './envelope.ts';
 import { observedOf } from './observed.ts';
 import { operatorOf } from './operator.ts';
+import { leadersOf } from './steps.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
-
-const leadersOf = (cluster: RaftCluster) =>
-  cluster.nodes.filter((node) => cluster.inspect(node)?.role === 'leader');
 
 /** The members after a request, which may be empty or unchanged. */
 function drawMembers(

@@ -61,7 +61,7 @@ const undoneQuestion = question('undone', (run) => {
 
 const majorityOf = (voters: readonly string[]) => Math.floor(voters.length / 2) + 1;
 
-/** Asks for the smallest quorum of a joint configuration of C3, whose two sets have no voter in common. */
+/** Asks for the smallest quorum of a joint configuration of C2, whose two sets have no voter in common. */
 const quorumQuestion = question('quorum', (run) => {
   const [first] = run.nodes
     .flatMap(
@@ -89,7 +89,7 @@ export const explain: readonly Explain[] = [
     ],
   },
   {
-    scenario: 'C3',
+    scenario: 'C2',
     questions: [
       quorumQuestion,
       whatHappenedBefore({ pick: isElected }),

@@ -99,6 +99,7 @@ export const learners: readonly Scenario<RaftContract>[] = [
       }
       cluster.heal();
       operator.change(withLearners(2));
+      for (const spare of spares) operator.change({ voters: founders, learners: [spare] });
       operator.change(votersOnly(founders));
       expectStableLeader(cluster);
       // The same servers come back, with logs that have fallen behind.

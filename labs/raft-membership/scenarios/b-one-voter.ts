@@ -1,18 +1,23 @@
 /** Part B: one voter comes or goes (§4.1, §4.2). */
 import type { NodeId, Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { isVoter } from '../checks/configurations.ts';
 import { SINGLE_CHANGES } from '../checks/envelope.ts';
+import {
+  casesOf,
+  criticalCases,
+  SERVER_COUNT,
+  SINGLE_KINDS,
+} from '../checks/interruptions/cases.ts';
+import { requestForbidden } from '../checks/interruptions/forbidden.ts';
+import { runCalmChange, runInterruptedChange } from '../checks/interruptions/run.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
   anyFollower,
-  awaitConfiguration,
   cutOff,
-  loseConfigurations,
   PARTITION_MS,
   SCRIPTED,
   SWARM,
@@ -20,6 +25,9 @@ import {
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { LAG_MAX, type Members } from '../contract.ts';
+
+const INTERRUPTED = [...criticalCases(8), ...casesOf(SINGLE_KINDS, 5)];
+const REMOVALS = ['away', 'connected', 'away', 'connected', ...SINGLE_KINDS] as const;
 
 function promoting(cluster: RaftCluster, node: NodeId): Members {
   const { voters, learners } = operatorOf(cluster).committed;
@@ -81,7 +89,8 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       const first = operator.change({ voters: operator.founders, learners: [learner] });
       operator.requestChange(first, promoting(cluster, nonMember));
       const others = cutOff(cluster, [learner]);
-      const leader = operator.commitMany(LAG_MAX + 1, others);
+      // One more command commits these, so the learner lacks just too many.
+      const leader = operator.commitMany(LAG_MAX, others);
       operator.requestChange(leader, promoting(cluster, learner));
       cluster.crash(leader);
       operator.requestChange(operator.commit(others), promoting(cluster, learner));
@@ -169,11 +178,12 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       const first = operator.beginChange(() => promoting(cluster, fifth));
       const others = cutOff(cluster, [first, fifth]);
       const second = operator.awaitLeader(others);
-      cluster.isolate(second);
+      cluster.partition([second, fifth]);
       cluster.note(`${second} has been elected, and knows nothing of the change of ${first}`);
-      for (let i = 0; i < 3; i++) {
+      for (const waitMs of [20, 100, 200, 0]) {
         operator.requestChange(second, removing(cluster, first));
-        cluster.run(20);
+        requestForbidden(cluster, {});
+        cluster.run(waitMs);
       }
       cluster.heal();
       // The next leader gets no command, so it needs a no-op before it can accept.
@@ -211,44 +221,30 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
   },
   {
     id: 'B7',
-    title: 'a server whose removal is not committed campaigns, as the others may need its log',
+    title:
+      'wherever a change is interrupted, a quorum goes on, even if only a leaving voter can win',
     points: 4,
-    nodes: 4,
-    seeds: SCRIPTED,
+    nodes: SERVER_COUNT,
+    seeds: seedsFor(INTERRUPTED),
     lookAt:
-      'one of two voters has the longer log, and is not in its own configuration: who can win?',
-    run(cluster) {
-      const operator = operatorOf(cluster);
-      shrinkTo(cluster, 2);
-      const { voters } = operator.committed;
-      loseConfigurations(cluster, (configuration) =>
-        voters.some((node) => !isVoter(configuration, node)),
-      );
-      const leader = operator.beginChange((self) => removing(cluster, self));
-      awaitConfiguration(cluster, [leader], (configuration) => !isVoter(configuration, leader));
-      cluster.run(60);
-      cluster.note(`only ${leader} has the configuration without ${leader}`);
-      cluster.crash(leader);
-      cluster.filter(undefined);
-      cluster.restart(leader);
-      operator.awaitStable();
-      expectStableLeader(cluster);
-    },
+      'which of the connected servers has the longest log, and is it in its own configuration?',
+    run: (cluster) => runInterruptedChange(cluster, caseOf(cluster, INTERRUPTED)),
   },
   {
     id: 'B8',
     title: 'a removed server, which hears no more heartbeats, does not depose the leader',
     points: 4,
-    nodes: 4,
-    seeds: SCRIPTED,
+    nodes: SERVER_COUNT,
+    seeds: seedsFor(REMOVALS),
     lookAt: 'a server does not know that it is removed, and times out: who listens to it?',
     run(cluster) {
       const operator = operatorOf(cluster);
+      const removal = caseOf(cluster, REMOVALS);
+      if (typeof removal === 'object') return runCalmChange(cluster, removal);
       const removed = anyFollower(cluster, operator.commit());
-      const wasAway = caseOf(cluster, [true, false]);
       operator.change(
         removing(cluster, removed),
-        wasAway ? cutOff(cluster, [removed]) : cluster.nodes,
+        removal === 'away' ? cutOff(cluster, [removed]) : cluster.nodes,
       );
       cluster.run(1000);
       cluster.heal();

@@ -1,12 +1,14 @@
 /** Part C: any change of the voters, through joint consensus (§4.3). */
 import type { NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
-import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
+import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { isJoint, isSameSet } from '../checks/configurations.ts';
 import { JOINT_CHANGES } from '../checks/envelope.ts';
+import { casesOf, JOINT_KINDS, SERVER_COUNT } from '../checks/interruptions/cases.ts';
+import { runCalmChange, runInterruptedChange } from '../checks/interruptions/run.ts';
 import { operatorOf } from '../checks/operator.ts';
-import { catchUpInRole, ROLE_CASES } from '../checks/roles.ts';
+
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
@@ -21,26 +23,22 @@ import {
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
-const REPLACEMENTS = [...Array<'in a row'>(3).fill('in a row'), ...ROLE_CASES];
+const REPLACEMENTS = [
+  ...Array<'in a row'>(3).fill('in a row'),
+  ...JOINT_KINDS.filter((_, i) => i % 5 === 0),
+];
 const SPLITS = ['leader with the old', 'leader with the new', 'no leader'] as const;
-const CRASHES = [
-  'all are joint',
-  'power failure',
-  'one has left',
-  'only the new are joint',
-] as const;
-const OLD_VOTER_ROLES = ['demoted', 'outgoing', 'staying'] as const;
+const INTERRUPTED = casesOf(JOINT_KINDS, 2);
 
 /** Begins to replace the founders by the spare servers, and lets all but the leader stay joint. */
-function stallInJoint(cluster: RaftCluster, except?: NodeId): NodeId {
+function stallInJoint(cluster: RaftCluster): NodeId {
   const operator = operatorOf(cluster);
   loseConfigurations(
     cluster,
-    (configuration, to) =>
-      to !== except && !isJoint(configuration) && isSameSet(configuration.voters, operator.spares),
+    (configuration) => !isJoint(configuration) && isSameSet(configuration.voters, operator.spares),
   );
   const leader = operator.beginChange(() => votersOnly(operator.spares));
-  awaitConfiguration(cluster, without(cluster.nodes, leader, except ?? leader), isJoint);
+  awaitConfiguration(cluster, without(cluster.nodes, leader), isJoint);
   cluster.run(60);
   return leader;
 }
@@ -65,25 +63,6 @@ function replaceVotersInARow(cluster: RaftCluster): void {
   operator.change(votersOnly(cluster.nodes));
 }
 
-/** One of two old voters alone has the joint configuration. It must win, and needs its own vote. */
-function dependOnOldVoter(cluster: RaftCluster, role: (typeof OLD_VOTER_ROLES)[number]): void {
-  const operator = operatorOf(cluster);
-  const voters = operator.committed.voters.slice(0, 2);
-  const incoming = without(cluster.nodes, ...voters).slice(0, 1);
-  operator.change({ voters, learners: incoming });
-  loseConfigurations(cluster, ({ oldVoters }) => isSameSet(oldVoters, voters));
-  const leader = operator.beginChange((self) => ({
-    voters: [...(role === 'staying' ? [self] : without(voters, self)), ...incoming],
-    learners: role === 'demoted' ? [self] : [],
-  }));
-  cluster.run(60);
-  cluster.note(`only the ${role} voter ${leader} has the joint configuration`);
-  cluster.crash(leader);
-  cluster.filter(undefined);
-  cluster.restart(leader);
-  operator.awaitStable();
-}
-
 export const jointConsensus: readonly Scenario<RaftContract>[] = [
   {
     id: 'C1',
@@ -95,7 +74,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const replacement = caseOf(cluster, REPLACEMENTS);
       if (replacement === 'in a row') replaceVotersInARow(cluster);
-      else catchUpInRole(cluster, replacement, { by: 'entries' });
+      else runCalmChange(cluster, replacement);
     },
   },
   {
@@ -140,35 +119,11 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     id: 'C3',
     title: 'the next leader finishes a change that its predecessor has begun',
     points: 5,
-    nodes: 6,
-    seeds: seedsFor(CRASHES, 2),
+    nodes: SERVER_COUNT,
+    seeds: seedsFor(INTERRUPTED),
     lookAt: 'a new leader finds a joint configuration in its log: what does it wait for, and do?',
-    run(cluster) {
-      const operator = operatorOf(cluster);
-      const { founders, spares } = operator;
-      const crash = caseOf(cluster, CRASHES);
-      addSparesAsLearners(cluster);
-      if (crash === 'only the new are joint') {
-        loseConfigurations(
-          cluster,
-          (configuration, to) => isJoint(configuration) && founders.includes(to),
-        );
-        const leader = operator.beginChange(() => votersOnly(spares));
-        awaitConfiguration(cluster, spares, isJoint);
-        cluster.crash(leader);
-      } else {
-        const leader = stallInJoint(cluster, crash === 'one has left' ? spares[0] : undefined);
-        if (crash === 'power failure') powerFailure(cluster, leader);
-        else cluster.crash(leader);
-      }
-      cluster.filter(undefined);
-      const successor = operator.awaitLeader();
-      operator.requestChange(successor, { voters: founders, learners: spares.slice(0, 1) });
-      operator.awaitStable();
-      restartAll(cluster);
-      expectStableLeader(cluster);
-      dependOnOldVoter(cluster, caseOf(cluster, OLD_VOTER_ROLES));
-    },
+    run: (cluster) =>
+      runInterruptedChange(cluster, caseOf(cluster, INTERRUPTED), { hasJointConsensus: true }),
   },
   {
     id: 'C4',

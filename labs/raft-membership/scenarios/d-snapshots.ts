@@ -3,12 +3,20 @@ import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { SNAPSHOTS } from '../checks/envelope.ts';
+import { MESSAGE_DELAY_MAX_MS, SNAPSHOTS } from '../checks/envelope.ts';
+import {
+  casesOf,
+  criticalCases,
+  JOINT_KINDS,
+  SINGLE_KINDS,
+} from '../checks/interruptions/cases.ts';
+import { runInterruptedChange } from '../checks/interruptions/run.ts';
 import { PROGRESS_MS, SNAPSHOT_MS } from '../checks/limits.ts';
 import { observedOf } from '../checks/observed.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { catchUpInRole, ROLE_CASES } from '../checks/roles.ts';
-import { expectRestored } from '../checks/stability.ts';
+
+import { awaitDurableSnapshots, expectRestored } from '../checks/stability.ts';
 import { anyFollower, cutOff, PARTITION_MS, SWARM, votersOnly } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
@@ -16,7 +24,14 @@ import { LAG_MAX } from '../contract.ts';
 
 const POSITIONS = ['after the change', 'before it', 'in joint consensus'] as const;
 type Position = (typeof POSITIONS)[number];
-const RECEIVERS = [...POSITIONS, ...POSITIONS, ...ROLE_CASES];
+const RECEIVERS = [
+  ...POSITIONS,
+  ...POSITIONS,
+  ...criticalCases(5),
+  ...ROLE_CASES,
+  ...casesOf(SINGLE_KINDS, 2),
+  ...casesOf(JOINT_KINDS, 1),
+];
 
 /** The index for a snapshot, just after a change through joint consensus. */
 function snapshotIndex(cluster: RaftCluster, position: Position): number {
@@ -117,11 +132,15 @@ function sendSnapshotOfPrefix(cluster: RaftCluster): void {
   const index = appliedIndex.get(leader) ?? 0;
   const delayMs = 1000;
   const heartbeatsEndMs = cluster.nowMs + delayMs - 50;
+  // In every other run, the follower has applied both entries when the snapshot arrives.
+  const isOvertaken = caseOf(cluster, [false, true]);
+  const snapshotDelayMs = isOvertaken ? MESSAGE_DELAY_MAX_MS : delayMs;
   let isConfigurationSent = false;
   cluster.filter((m) => {
     if (m.kind !== 'request') return undefined;
     if (m.from !== leader) return 'drop';
-    if (m.method !== 'appendEntries') return m.to === follower ? delayMs : undefined;
+    if (m.method !== 'appendEntries') return m.to === follower ? snapshotDelayMs : undefined;
+    if (isOvertaken && cluster.nowMs >= heartbeatsEndMs) return undefined;
     const { entries, leaderCommit } = m.body;
     if (m.to !== follower) return entries.length > 0 && !isConfigurationSent ? 'drop' : undefined;
     // The follower would ignore the snapshot if it knew that the command is committed.
@@ -136,6 +155,42 @@ function sendSnapshotOfPrefix(cluster: RaftCluster): void {
   operator.snapshot(leader, index + 1);
   cluster.note(`two entries, and then a snapshot of the first, are late at ${follower}`);
   cluster.run(2 * delayMs);
+  cluster.filter(undefined);
+  awaitDurableSnapshots(cluster);
+  powerFailure(cluster);
+  operator.commit();
+}
+
+/** A follower needs a snapshot, and gets it only when the term of its sender is over. */
+function sendSnapshotOfOldTerm(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const { states, restoredIndex } = observedOf(cluster);
+  const termOf = (node: string) => states.get(node)?.term ?? 0;
+  const follower = anyFollower(cluster, operator.commit());
+  cluster.crash(follower);
+  const leader = operator.commit();
+  const [index, term] = [operator.snapshot(leader), termOf(leader)];
+  cluster.filter((m) => {
+    if (m.kind !== 'request' || m.to !== follower) return undefined;
+    if (m.method === 'installSnapshot') return m.body.term === term ? MESSAGE_DELAY_MAX_MS : 'drop';
+    return m.method === 'appendEntries' && m.body.entries.length > 0 ? 'drop' : undefined;
+  });
+  cluster.run(50);
+  cluster.restart(follower);
+  cluster.run(300);
+  cluster.crash(leader);
+  const isInLaterTerm = cluster.runUntil(() => termOf(follower) > term, 1000);
+  const isRestored = cluster.runUntil(
+    () => restoredIndex.get(follower) === index,
+    MESSAGE_DELAY_MAX_MS,
+  );
+  cluster.expect(!isInLaterTerm || !isRestored, {
+    kind: 'safety',
+    ruleId: 'stale-term',
+    rule: 'A request of an older term is refused (Raft §5.1)',
+    evidence: `${follower} is in term ${termOf(follower)}, and has restored a snapshot that ${leader} sent in term ${term}`,
+    lookAt: 'what does the handler of installSnapshot compare first?',
+  });
   cluster.filter(undefined);
   operator.commit();
 }
@@ -177,12 +232,19 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     lookAt: 'the entries with the change are gone: how does this server hear of it, and keep it?',
     run(cluster) {
       const receiver = caseOf(cluster, RECEIVERS);
-      if (typeof receiver === 'object') return catchUpInRole(cluster, receiver, { by: 'snapshot' });
+      if (typeof receiver === 'object' && 'role' in receiver)
+        return catchUpInRole(cluster, receiver);
+      if (typeof receiver === 'object')
+        return runInterruptedChange(cluster, receiver, {
+          hasJointConsensus: true,
+          hasSnapshots: true,
+        });
       sendToOldAndNewMember(cluster, receiver);
       replaceLongerLog(cluster);
       crashAfterReceiving(cluster);
       loseSnapshotsToLearner(cluster);
       sendSnapshotOfPrefix(cluster);
+      if (receiver === 'after the change') sendSnapshotOfOldTerm(cluster);
     },
   },
   {

@@ -4,13 +4,28 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import { isVoter } from '../checks/configurations.ts';
 import { MESSAGE_DELAY_MAX_MS } from '../checks/envelope.ts';
+import { casesOf, JOINT_KINDS, SERVER_COUNT, SINGLE_KINDS } from '../checks/interruptions/cases.ts';
+import { contestElection } from '../checks/interruptions/faults.ts';
+import { runInterruptedChange } from '../checks/interruptions/run.ts';
+import { PROGRESS_MS } from '../checks/limits.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectLeaderStays, expectTransfer } from '../checks/stability.ts';
-import { anyFollower, SCRIPTED, SWARM, votersOnly } from '../checks/steps.ts';
+import { addSparesAsLearners, anyFollower, SWARM, votersOnly } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
-const TARGETS = ['up to date', 'behind', 'under load'] as const;
+const TARGETS = ['up to date', 'behind', 'under load', 'behind a snapshot'] as const;
+/** With the entries that commit them, these are just under the 100 of the contract. */
+const MISSED_COMMANDS = 95;
+const OBSTACLES = ['target is down', 'target is down and behind', 'timeoutNow is lost'] as const;
+const FAILED_TRANSFERS = [
+  ...OBSTACLES,
+  ...OBSTACLES,
+  ...casesOf([...SINGLE_KINDS, ...JOINT_KINDS.filter(({ voters }) => voters < 4)], 1),
+];
+const ALL_FEATURES = { hasJointConsensus: true, hasSnapshots: true, hasTransfers: true };
+/** The founders to which the leadership goes in turn. The first leader is 0. */
+const ROUTES = [[1, 2], [1, 0], [1], [1, 0, 1], [1, 2, 0]];
 /** A reply matters after the transfer is given up, and before its call times out. */
 const REPLY_DELAYS_MS = [900, 1400];
 
@@ -30,6 +45,37 @@ function transferWithEntryInFlight(cluster: RaftCluster): void {
   cluster.note(`the last entry of ${leader} is still on its way to ${to}`);
   expectTransfer(cluster, leader, to);
   cluster.filter(undefined);
+}
+
+/** Nothing is left of a transfer that has been given up, even when it could succeed again. */
+function giveUpTransfer(cluster: RaftCluster, obstacle: (typeof OBSTACLES)[number]): void {
+  const operator = operatorOf(cluster);
+  const first = operator.commit();
+  const to = anyFollower(cluster, first);
+  if (obstacle === 'timeoutNow is lost')
+    cluster.filter(({ method }) => (method === 'timeoutNow' ? 'drop' : undefined));
+  else cluster.crash(to);
+  operator.requestTransfer(
+    obstacle === 'target is down and behind' ? operator.commit() : first,
+    to,
+  );
+  operator.commit();
+  cluster.run(PROGRESS_MS);
+  cluster.filter(undefined);
+  cluster.restart(to);
+  expectLeaderStays(cluster, operator.awaitLeader(), 500);
+  operator.commit();
+}
+
+/** No command follows the change, so its entry is the last that is committed. */
+function transferAfterChange(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  operator.finishChange({ voters: operator.founders, learners: operator.spares.slice(0, 1) });
+  cluster.run(200);
+  const first = operator.awaitStable();
+  expectTransfer(cluster, first, anyFollower(cluster, first));
+  expectTransfer(cluster, operator.commit(), first);
+  expectLeaderStays(cluster, first);
 }
 
 /** The target of a transfer begins a term, and is removed before its replies tell the leader of it. */
@@ -57,6 +103,40 @@ function removeTarget(cluster: RaftCluster): void {
   operator.commit();
 }
 
+/** A leader may accept a transfer during a change. If that transfer fails, the change still ends. */
+function transferDuringChange(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const to = anyFollower(cluster, addSparesAsLearners(cluster));
+  cluster.crash(to);
+  const isLeaving = caseOf(cluster, [false, true]);
+  const leader = operator.beginChange((self) =>
+    votersOnly(isLeaving ? without(cluster.nodes, self) : cluster.nodes),
+  );
+  operator.requestTransfer(leader, to);
+  operator.awaitStable();
+  operator.commit();
+}
+
+/** A timeoutNow arrives when the transfer has been given up, and the target's log is behind again. */
+function delayTimeoutNow(cluster: RaftCluster): void {
+  const operator = operatorOf(cluster);
+  const leader = operator.commit();
+  const to = anyFollower(cluster, leader);
+  cluster.filter((m) => {
+    if (m.kind === 'reply') return undefined;
+    if (m.method === 'timeoutNow') return MESSAGE_DELAY_MAX_MS;
+    return m.to === to && m.method === 'appendEntries' && m.body.entries.length > 0
+      ? 'drop'
+      : undefined;
+  });
+  cluster.note(`the timeoutNow to ${to} is late, and new entries do not reach it`);
+  operator.requestTransfer(leader, to);
+  cluster.run(MESSAGE_DELAY_MAX_MS - 100);
+  operator.propose(leader);
+  cluster.run(300);
+  cluster.filter(undefined);
+}
+
 export const transfer: readonly Scenario<RaftContract>[] = [
   {
     id: 'E1',
@@ -71,8 +151,12 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       operator.change(votersOnly(cluster.nodes));
       for (let round = 0; round < 3; round++) {
         const to = anyFollower(cluster, operator.commit());
-        if (target === 'behind') cluster.crash(to);
-        const leader = target === 'behind' ? operator.commitMany(40) : operator.awaitLeader();
+        const isBehind = target.startsWith('behind');
+        if (isBehind) cluster.crash(to);
+        const leader = isBehind
+          ? operator.commitMany(round === 2 ? MISSED_COMMANDS : 40)
+          : operator.awaitLeader();
+        if (target === 'behind a snapshot') operator.snapshot(leader);
         cluster.restart(to);
         let isLoaded = target === 'under load';
         const load = () => {
@@ -95,30 +179,18 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     id: 'E2',
     title: 'a transfer that cannot end is given up, and commands and changes are taken again',
     points: 3,
-    nodes: 4,
-    seeds: SCRIPTED,
+    nodes: SERVER_COUNT,
+    seeds: seedsFor(FAILED_TRANSFERS),
     lookAt:
       'what ends a transfer whose target is down, and what is left of one that has succeeded?',
     run(cluster) {
-      const operator = operatorOf(cluster);
-      const leader = operator.commit();
-      const to = anyFollower(cluster, leader);
-      cluster.crash(to);
-      const isBehind = caseOf(cluster, [false, false, true, true]);
-      operator.requestTransfer(isBehind ? operator.commit() : leader, to);
-      operator.commit();
-      cluster.restart(to);
-      operator.commit();
-      // No command follows this change, so its entry is the last that is committed.
-      operator.beginChange(() => ({ voters: operator.founders, learners: operator.spares }));
-      operator.awaitStable();
-      cluster.run(200);
-      const first = operator.awaitStable();
-      const second = anyFollower(cluster, first);
-      expectTransfer(cluster, first, second);
-      expectTransfer(cluster, operator.commit(), first);
-      expectLeaderStays(cluster, first);
+      const obstacle = caseOf(cluster, FAILED_TRANSFERS);
+      if (typeof obstacle === 'object')
+        return runInterruptedChange(cluster, obstacle, ALL_FEATURES);
+      giveUpTransfer(cluster, obstacle);
+      transferAfterChange(cluster);
       removeTarget(cluster);
+      transferDuringChange(cluster);
     },
   },
   {
@@ -126,7 +198,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     title: 'leadership goes only from a leader to a voter, and an old timeoutNow changes nothing',
     points: 3,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: seedsFor(ROUTES),
     lookAt: 'who may be the target, and of which term must a timeoutNow be?',
     run(cluster) {
       const operator = operatorOf(cluster);
@@ -135,15 +207,19 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       const [second = '', third = ''] = without(founders, leader);
       for (const to of [leader, ...spares]) operator.requestTransfer(leader, to);
       operator.requestTransfer(second, third);
-      cluster.filter(({ kind, method }) =>
-        kind === 'request' && method === 'timeoutNow'
-          ? { duplicateAfterMs: MESSAGE_DELAY_MAX_MS }
-          : undefined,
-      );
-      expectTransfer(cluster, leader, second);
+      cluster.note('each message of the next transfers arrives again later');
+      cluster.filter(() => ({ duplicateAfterMs: MESSAGE_DELAY_MAX_MS }));
+      for (const to of caseOf(cluster, ROUTES))
+        expectTransfer(cluster, operator.awaitLeader(), [leader, second, third][to] ?? leader);
       cluster.filter(undefined);
-      expectTransfer(cluster, operator.commit(), third);
-      expectLeaderStays(cluster, third);
+      expectLeaderStays(cluster, operator.awaitLeader());
+      // The election of a transfer keeps the rules of any other.
+      delayTimeoutNow(cluster);
+      for (let round = 0; round < 3; round++) {
+        const last = operator.commit();
+        operator.requestTransfer(last, anyFollower(cluster, last));
+        contestElection(cluster);
+      }
       operator.commit();
     },
   },

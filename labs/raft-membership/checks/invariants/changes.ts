@@ -4,29 +4,18 @@ import {
   type Configuration,
   LAG_MAX,
   type LogIndex,
+  type Members,
   type RaftState,
-  type Term,
 } from '../../contract.ts';
 import {
   differenceOf,
   formatConfiguration,
+  hasMembers,
   isJoint,
   isSameSet,
   isVoter,
 } from '../configurations.ts';
-import { observedOf } from '../observed.ts';
-
-/** What the grader knows of one term's leader. */
-export interface Leadership {
-  readonly leader: NodeId;
-  readonly term: Term;
-  /** The index of the first entry of this term. */
-  readonly firstIndex: LogIndex;
-  /** The index of its latest configuration, or a lower one if it was appended with other entries. */
-  configurationIndex: LogIndex;
-  /** How far each server has confirmed this leader's log. The leader has an entry too. */
-  readonly matchIndex: Map<NodeId, LogIndex>;
-}
+import { type Leadership, observedOf } from '../observed.ts';
 
 interface Change {
   readonly before: RaftState;
@@ -91,6 +80,19 @@ function promotionViolation({ matchIndex }: Leadership, { before, next }: Change
   };
 }
 
+/** Only the operator chooses the learners, so the second step of a change keeps those of the first. */
+function learnersViolation({ before, next }: Change, requested: Members | undefined) {
+  const { configuration: current } = before;
+  if (!isJoint(current) || hasMembers(next, current)) return undefined;
+  if (requested !== undefined && hasMembers(next, requested)) return undefined;
+  return {
+    ruleId: 'change-unfinished',
+    rule: 'A change ends with the members that were asked for (handout, The contract)',
+    reason: 'nobody has asked for these learners',
+    lookAt: 'in what does the second entry of a change differ from the first?',
+  };
+}
+
 export function checkChange(
   leadership: Leadership,
   change: Change,
@@ -98,7 +100,8 @@ export function checkChange(
 ): void {
   const violation =
     orderViolation(leadership, change, observedOf(context).provenCommitIndex) ??
-    promotionViolation(leadership, change);
+    promotionViolation(leadership, change) ??
+    learnersViolation(change, observedOf(context).requested);
   if (violation === undefined) return;
   const { reason, ...failure } = violation;
   const [next, current] = [change.next, change.before.configuration].map(formatConfiguration);

@@ -6,9 +6,9 @@
 import { type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import type { Configuration, LogIndex, RaftState, Term } from '../../contract.ts';
 import { formatConfiguration, isQuorum, isSame } from '../configurations.ts';
-import { observedOf } from '../observed.ts';
+import { type Leadership, observedOf } from '../observed.ts';
 import type { RaftInvariant, RaftMessage } from '../types.ts';
-import { checkChange, type Leadership } from './changes.ts';
+import { checkChange } from './changes.ts';
 
 /** The last index that a reply confirms, and the term of the leader that has sent it. */
 function confirmedBy(m: RaftMessage): { term: Term; index: LogIndex } | undefined {
@@ -39,7 +39,9 @@ function advance(
 ): void {
   const hasAppended =
     after.lastLogTerm === leadership.term && after.lastLogIndex > before.lastLogIndex;
-  if (hasAppended) leadership.matchIndex.set(leadership.leader, after.lastLogIndex);
+  const unsyncedIndex = observedOf(context).unsyncedIndex.get(leadership.leader) ?? Infinity;
+  if (after.lastLogTerm === leadership.term)
+    leadership.matchIndex.set(leadership.leader, Math.min(after.lastLogIndex, unsyncedIndex - 1));
   prove(leadership, before.configuration, context);
   if (!hasAppended || isSame(before.configuration, after.configuration)) return;
   // A leader that has committed without a quorum is blamed for that, not for what it does next.
@@ -69,7 +71,7 @@ function checkCommit(
     reason =
       index < leadership.firstIndex
         ? 'that entry is of an earlier term, and no later one has a quorum'
-        : `it is on ${sortNodes(holders)}, which are no quorum of ${formatConfiguration(configuration)}`;
+        : `it is durable on ${sortNodes(holders).join() || 'no servers'}, which are no quorum of ${formatConfiguration(configuration)}`;
   context.fail({
     kind: 'safety',
     ruleId: 'commit-without-quorum',
@@ -81,19 +83,23 @@ function checkCommit(
 
 export function commits(): RaftInvariant {
   const states = new Map<NodeId, RaftState>();
-  const leaderships = new Map<Term, Leadership>();
   return {
     name: 'commits',
     onCrash: (node) => void states.delete(node),
-    onSend(m) {
+    onFsync(node, phase, context) {
+      if (phase === 'done') observedOf(context).unsyncedIndex.delete(node);
+    },
+    onSend(m, context) {
       const confirmed = confirmedBy(m);
-      const matchIndex = confirmed && leaderships.get(confirmed.term)?.matchIndex;
+      const matchIndex =
+        confirmed && observedOf(context).leaderships.get(confirmed.term)?.matchIndex;
       matchIndex?.set(m.from, Math.max(matchIndex.get(m.from) ?? 0, confirmed?.index ?? 0));
     },
     onState(node, after, context) {
       if (after === undefined) return;
       const before = states.get(node) ?? after;
       states.set(node, after);
+      const { leaderships } = observedOf(context);
       if (after.role === 'leader' && !leaderships.has(after.term)) {
         const latest = observedOf(context).entries.latestAt(
           before.lastLogIndex,

@@ -33,10 +33,9 @@ export function elections(): RaftInvariant {
       const configuration = configurations.get(node) ?? state.configuration;
       configurations.set(node, state.configuration);
       for (const voter of state.configuration.voters) everVoters.add(voter);
-      const { leaders } = observedOf(context);
-      const earlier = leaders.get(state.term);
-      if (state.role !== 'leader' || earlier === node) return;
-      leaders.set(state.term, node);
+      if (state.role !== 'leader') return;
+      const earlier = observedOf(context).leaderships.get(state.term)?.leader;
+      if (earlier === node) return;
       const voters = [...new Set([node, ...(votes.get(`${state.term} ${node}`) ?? [])])];
       if (!isQuorum(configuration, voters))
         context.fail({

@@ -22,8 +22,16 @@ const forVotesAndEntries = (invariant: Invariant<RaftContract>): Invariant<RaftC
   },
 });
 
+/** The Raft lab stops judging logs at an RPC that it does not know. This one carries no entries. */
+const withoutTimeoutNow = (invariant: Invariant): Invariant => ({
+  ...invariant,
+  onSend(m, context) {
+    if (m.method !== 'timeoutNow') invariant.onSend?.(m, context);
+  },
+});
+
 export const plainRaft = (): Invariant[] => [
-  trackReceivedState(),
+  withoutTimeoutNow(trackReceivedState()),
   termsOnlyGrow(),
   oneVotePerTerm(),
   durableBeforeReply(),

@@ -1,12 +1,30 @@
 /** The state machines: all apply the same entries in order, and restore the snapshots of those. */
 import type { InvariantContext, NodeId } from 'faultlab';
-import type { LogEntry, RaftOutputs } from '../../contract.ts';
+import type { LogEntry, LogIndex, RaftOutputs } from '../../contract.ts';
 import { formatConfiguration, isSame } from '../configurations.ts';
 import { observedOf, snapshotDataAt } from '../observed.ts';
+import { SNAPSHOT_LOST } from '../stability.ts';
 import type { RaftInvariant } from '../types.ts';
 
 const formatEntry = ({ term, command, configuration }: LogEntry) =>
   `${configuration ? formatConfiguration(configuration) : (command ?? 'a no-op')} (term ${term})`;
+
+const isSameEntry = (a: LogEntry, b: LogEntry) =>
+  a.term === b.term &&
+  (a.configuration && b.configuration
+    ? isSame(a.configuration, b.configuration)
+    : formatEntry(a) === formatEntry(b));
+
+/** `index` is that of the snapshot which a server restores, or 0 if it applies the log from its start. */
+function checkRestart(node: NodeId, index: LogIndex, context: InvariantContext): void {
+  const durableIndex = observedOf(context).durableSnapshotIndex.get(node) ?? 0;
+  if (index >= durableIndex) return;
+  context.fail({
+    kind: 'safety',
+    ...SNAPSHOT_LOST,
+    evidence: `${node} had a snapshot of index ${durableIndex} before a restart, and begins with ${index > 0 ? `one of index ${index}` : 'none'}`,
+  });
+}
 
 function apply(node: NodeId, applied: RaftOutputs['apply'], context: InvariantContext): void {
   const { entries, appliedIndex } = observedOf(context);
@@ -20,10 +38,20 @@ function apply(node: NodeId, applied: RaftOutputs['apply'], context: InvariantCo
       evidence: `${node} applied index ${index} after index ${before}`,
       lookAt: 'which entries does the state machine not get to see?',
     });
+  if (index === 1) checkRestart(node, 0, context);
   appliedIndex.set(node, index);
+  const proposedIndex = observedOf(context).proposedIndex.get(applied.command) ?? index;
+  if (proposedIndex !== index)
+    context.fail({
+      kind: 'contract',
+      ruleId: 'wrong-answer',
+      rule: 'A command is committed at the index that propose has returned (contract, Proposal)',
+      evidence: `propose returned index ${proposedIndex} for ${applied.command}, and ${node} applied it at index ${index}`,
+      lookAt: 'does that index count no-ops, configurations and the entries of a snapshot?',
+    });
   const first = entries.appliedAt(index);
   if (first === undefined) entries.addApplied(applied);
-  else if (formatEntry(first) !== formatEntry(applied))
+  else if (!isSameEntry(first, applied))
     context.fail({
       kind: 'safety',
       ruleId: 'agreement',
@@ -35,12 +63,21 @@ function apply(node: NodeId, applied: RaftOutputs['apply'], context: InvariantCo
 
 function checkSnapshot(
   what: string,
-  { index, data, configuration }: Omit<RaftOutputs['restore'], 'term'>,
+  { index, term, data, configuration }: RaftOutputs['restore'],
   context: InvariantContext,
 ): void {
   const { entries } = observedOf(context);
   const expected = index >= 0 && index <= entries.appliedIndex && entries.committedAt(index);
   const isTaken = expected && data === snapshotDataAt(index);
+  const entryTerm = entries.appliedAt(index)?.term;
+  if (isTaken && term !== entryTerm)
+    context.fail({
+      kind: 'safety',
+      ruleId: 'wrong-snapshot',
+      rule: 'A snapshot has the term of the last entry that it covers (Raft §7)',
+      evidence: `${what} a snapshot of index ${index} with term ${term}; that entry is of term ${entryTerm}`,
+      lookAt: 'where does a snapshot get its term from?',
+    });
   if (isTaken && isSame(expected.configuration, configuration)) return;
   context.fail({
     kind: 'safety',
@@ -58,6 +95,7 @@ export const stateMachines: RaftInvariant = {
   onBoot(node, context) {
     observedOf(context).appliedIndex.delete(node);
     observedOf(context).restoredIndex.delete(node);
+    observedOf(context).snapshotIndex.delete(node);
   },
   onEmit(node, name, value, context) {
     if (name === 'apply') apply(node, value, context);
@@ -72,11 +110,16 @@ export const stateMachines: RaftInvariant = {
         evidence: `${node} had applied index ${applied}, and restored a snapshot of index ${value.index}`,
         lookAt: 'with which index is a late snapshot compared?',
       });
+    checkRestart(node, value.index, context);
     observedOf(context).appliedIndex.set(node, value.index);
     observedOf(context).restoredIndex.set(node, value.index);
   },
   onSend(m, context) {
     if (m.kind === 'request' && m.method === 'installSnapshot')
-      checkSnapshot(`${m.from} sent`, { ...m.body, index: m.body.lastIncludedIndex }, context);
+      checkSnapshot(
+        `${m.from} sent`,
+        { ...m.body, index: m.body.lastIncludedIndex, term: m.body.lastIncludedTerm },
+        context,
+      );
   },
 };

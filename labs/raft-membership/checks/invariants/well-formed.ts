@@ -17,13 +17,13 @@ const numbers =
     return name && `${name} is ${quote(value[name])}, not a whole number`;
   };
 
+const LISTS = ['voters', 'oldVoters', 'learners'];
+const isNodeList = (list: unknown, nodes: readonly NodeId[]) =>
+  Array.isArray(list) && list.every((node, i) => nodes.includes(node) && list.indexOf(node) === i);
+
 const configuration: Check = ({ configuration: value }, nodes) => {
   if (!isObject(value)) return `configuration is ${quote(value)}, not an object`;
-  const isNodeList = (list: unknown) =>
-    Array.isArray(list) &&
-    new Set(list).size === list.length &&
-    list.every((node) => nodes.includes(node));
-  const name = ['voters', 'oldVoters', 'learners'].find((each) => !isNodeList(value[each]));
+  const name = LISTS.find((each) => !isNodeList(value[each], nodes));
   return name && `configuration.${name} is ${quote(value[name])}, not a list of different servers`;
 };
 

@@ -1,0 +1,98 @@
+/** The table of interrupted changes: each kind of change, and how far its entry gets. */
+import type { NodeId } from 'faultlab';
+import { without } from '../../../kit/nodes.ts';
+import type { Members } from '../../contract.ts';
+import { isSameSet } from '../configurations.ts';
+import type { RaftCluster } from '../types.ts';
+
+export const SERVER_COUNT = 6;
+
+/** A change, by the numbers of voters that it concerns. If none comes or goes, learners do. */
+export interface ChangeKind {
+  readonly voters: number;
+  readonly incoming: number;
+  readonly outgoingFollowers: number;
+  readonly isLeaderOutgoing: boolean;
+}
+
+/** Who gets the last entries of a leader. */
+const RECEIVERS = ['nobody', 'some', 'affected servers', 'unaffected servers', 'all'] as const;
+type Receivers = (typeof RECEIVERS)[number];
+
+export interface Interruption {
+  /** These are the same entry, unless the change goes through joint consensus. */
+  readonly entry: 'first' | 'last';
+  readonly receivers: Receivers;
+}
+
+export const INTERRUPTIONS = (['last', 'first'] as const).flatMap((entry) =>
+  RECEIVERS.map((receivers): Interruption => ({ entry, receivers })),
+);
+
+const upTo = (last: number) => Array.from({ length: last + 1 }, (_, i) => i);
+const outgoingOf = (kind: ChangeKind) => kind.outgoingFollowers + Number(kind.isLeaderOutgoing);
+
+export const isSingle = (kind: ChangeKind) => kind.incoming + outgoingOf(kind) <= 1;
+
+/** All changes that are possible with so many voters and learners. */
+export const kindsOf = (voters: number, learners: number): ChangeKind[] =>
+  upTo(Math.min(learners, 3))
+    .flatMap((incoming) =>
+      upTo(voters - 1).map((outgoingFollowers) => ({ incoming, outgoingFollowers })),
+    )
+    .flatMap((kind) =>
+      [true, false].map((isLeaderOutgoing) => ({ ...kind, voters, isLeaderOutgoing })),
+    )
+    .filter((kind) => voters + kind.incoming > outgoingOf(kind));
+
+const KINDS = [2, 3, 4, 1].flatMap((voters) => kindsOf(voters, SERVER_COUNT - voters));
+export const SINGLE_KINDS = KINDS.filter(isSingle);
+export const JOINT_KINDS = KINDS.filter((kind) => !isSingle(kind));
+
+/** Pairs each kind with `count` of the interruptions, which take turns. */
+export const casesOf = (kinds: readonly ChangeKind[], count: number) =>
+  kinds.flatMap((kind, i) =>
+    upTo(count - 1).map((turn) => ({
+      kind,
+      // This stride meets every interruption, and the offset keeps it out of step with the kinds.
+      ...(INTERRUPTIONS[
+        (3 * turn + i + Math.floor(i / INTERRUPTIONS.length)) % INTERRUPTIONS.length
+      ] as Interruption),
+    })),
+  );
+
+const OF_TWO = { voters: 2, incoming: 0, outgoingFollowers: 0, isLeaderOutgoing: false };
+
+/** In these cases a quorum needs a server that some take for no voter. They are worth several runs. */
+export const criticalCases = (count: number) =>
+  upTo(count - 1).flatMap(
+    () =>
+      [
+        { kind: { ...OF_TWO, isLeaderOutgoing: true }, entry: 'last', receivers: 'nobody' },
+        { kind: { ...OF_TWO, incoming: 1 }, entry: 'last', receivers: 'affected servers' },
+        { kind: { ...OF_TWO, incoming: 1 }, entry: 'last', receivers: 'unaffected servers' },
+      ] as const,
+  );
+
+/** Draws who comes and goes, and which of the other servers are learners afterwards. */
+export function drawMembers(
+  { draw, nodes }: RaftCluster,
+  kind: ChangeKind,
+  {
+    leader,
+    present,
+    promotable,
+  }: { leader: NodeId; present: Members; promotable: readonly NodeId[] },
+): Members {
+  const outgoing = draw.shuffle(without(present.voters, leader)).slice(0, kind.outgoingFollowers);
+  if (kind.isLeaderOutgoing) outgoing.push(leader);
+  const incoming = draw.shuffle(promotable).slice(0, kind.incoming);
+  const voters = [...without(present.voters, ...outgoing), ...incoming];
+  const others = without(nodes, ...voters);
+  const learners = others.filter(() => draw.chance(0.5));
+  const isUnchanged = isSameSet(voters, present.voters) && isSameSet(learners, present.learners);
+  return {
+    voters: draw.shuffle(voters),
+    learners: isUnchanged ? without(others, ...learners) : learners,
+  };
+}
