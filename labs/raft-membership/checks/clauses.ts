@@ -120,7 +120,7 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
 function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): void {
   const operator = operatorOf(cluster);
   const observed = observedOf(cluster);
-  operator.isSettling = true;
+  operator.isLoadStopped = true;
   cluster.run(MESSAGE_DELAY_MAX_MS);
   const isUndecided = [...observed.states.values()].some((state) =>
     observed.hasLaterConfiguration(state),
@@ -141,7 +141,7 @@ function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): v
 
 function expectRecovery(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  operator.isSettling = true;
+  operator.isLoadStopped = true;
   cluster.run(MESSAGE_DELAY_MAX_MS);
   operator.awaitStable();
   operator.commit();

@@ -33,7 +33,7 @@ class Operator {
   readonly founders: readonly NodeId[];
   readonly spares: readonly NodeId[];
   /** Ends the series of requests that the swarm has begun. */
-  isSettling = false;
+  isLoadStopped = false;
 
   constructor(cluster: RaftCluster) {
     this.#cluster = cluster;

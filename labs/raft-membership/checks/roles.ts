@@ -8,7 +8,7 @@ import { without } from '../../kit/nodes.ts';
 import type { Members } from '../contract.ts';
 import { isJoint, isSameSet } from './configurations.ts';
 import { operatorOf } from './operator.ts';
-import { addSparesAsLearners, cutOff, loseConfigurations, votersOnly } from './steps.ts';
+import { addSparesAsLearners, cutOff, dropConfigurations, votersOnly } from './steps.ts';
 import type { RaftCluster } from './types.ts';
 
 const ROLES = [
@@ -51,7 +51,7 @@ function changeFor(cluster: RaftCluster, leader: NodeId, { role, outcome }: Role
 }
 
 /** Leaves `voter` with the only log that can win, among two of the three voters. */
-function dependOnCampaign(cluster: RaftCluster, voter: NodeId): void {
+function expectSoleCandidateWins(cluster: RaftCluster, voter: NodeId): void {
   const operator = operatorOf(cluster);
   const others = without(operator.committed.voters, voter);
   const behind = without(others, operator.awaitLeader()).slice(0, 1);
@@ -86,7 +86,7 @@ export function catchUpInRole(cluster: RaftCluster, roleCase: RoleCase): void {
   );
   cluster.note(`the ${role} ${subject} is away until the configuration is ${outcome}`);
   if (outcome === 'joint') {
-    loseConfigurations(cluster, (next) => !isJoint(next) && isSameSet(next.voters, members.voters));
+    dropConfigurations(cluster, (next) => !isJoint(next) && isSameSet(next.voters, members.voters));
     cluster.run(150);
     crashAll(cluster, dispensable);
     cluster.filter(undefined);
@@ -102,12 +102,12 @@ export function catchUpInRole(cluster: RaftCluster, roleCase: RoleCase): void {
   for (const restarts of [false, true]) {
     if (restarts) cluster.crash(subject);
     cluster.restart(subject);
-    if (operator.committed.voters.includes(subject)) dependOnCampaign(cluster, subject);
+    if (operator.committed.voters.includes(subject)) expectSoleCandidateWins(cluster, subject);
     else timeOutFirst(cluster, subject);
     operator.commit();
   }
   if (operator.committed.voters.includes(subject)) return;
   // No earlier role may keep a server from leading once it is a voter.
   operator.change(votersOnly([subject, ...operator.committed.voters.slice(1)]));
-  dependOnCampaign(cluster, subject);
+  expectSoleCandidateWins(cluster, subject);
 }

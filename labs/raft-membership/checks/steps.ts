@@ -36,7 +36,7 @@ export function cutOff(cluster: RaftCluster, side: readonly NodeId[]): NodeId[] 
 }
 
 /** Until the next filter, all messages that carry a matching configuration are lost. */
-export function loseConfigurations(
+export function dropConfigurations(
   cluster: RaftCluster,
   matches: (configuration: Configuration, to: NodeId) => boolean,
 ): void {

@@ -61,7 +61,7 @@ function perform(cluster: RaftCluster, request: Request, draw: Draw): NodeId {
 function operate(cluster: RaftCluster, { requests, count }: MembershipInput, draw: Draw) {
   const gapMs = draw.pick([2, 15, 40]);
   const next = () =>
-    operatorOf(cluster).isSettling ? undefined : perform(cluster, draw.pick(requests), draw);
+    operatorOf(cluster).isLoadStopped ? undefined : perform(cluster, draw.pick(requests), draw);
   for (let i = 1; i < count; i++) cluster.after(i * gapMs, next);
   return next();
 }

@@ -11,7 +11,7 @@ import {
   SINGLE_KINDS,
 } from '../checks/interruptions/cases.ts';
 import { requestForbidden } from '../checks/interruptions/forbidden.ts';
-import { runCalmChange, runInterruptedChange } from '../checks/interruptions/run.ts';
+import { runFaultFreeChange, runInterruptedChange } from '../checks/interruptions/run.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
@@ -240,7 +240,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const operator = operatorOf(cluster);
       const removal = caseOf(cluster, REMOVALS);
-      if (typeof removal === 'object') return runCalmChange(cluster, removal);
+      if (typeof removal === 'object') return runFaultFreeChange(cluster, removal);
       const removed = anyFollower(cluster, operator.commit());
       operator.change(
         removing(cluster, removed),

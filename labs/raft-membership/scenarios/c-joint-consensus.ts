@@ -6,7 +6,7 @@ import { without } from '../../kit/nodes.ts';
 import { isJoint, isSameSet } from '../checks/configurations.ts';
 import { JOINT_CHANGES } from '../checks/envelope.ts';
 import { casesOf, JOINT_KINDS, SERVER_COUNT } from '../checks/interruptions/cases.ts';
-import { runCalmChange, runInterruptedChange } from '../checks/interruptions/run.ts';
+import { runFaultFreeChange, runInterruptedChange } from '../checks/interruptions/run.ts';
 import { operatorOf } from '../checks/operator.ts';
 
 import { expectStableLeader } from '../checks/stability.ts';
@@ -15,7 +15,7 @@ import {
   anyFollower,
   awaitConfiguration,
   cutOff,
-  loseConfigurations,
+  dropConfigurations,
   PARTITION_MS,
   SWARM,
   votersOnly,
@@ -33,7 +33,7 @@ const INTERRUPTED = casesOf(JOINT_KINDS, 2);
 /** Begins to replace the founders by the spare servers, and lets all but the leader stay joint. */
 function stallInJoint(cluster: RaftCluster): NodeId {
   const operator = operatorOf(cluster);
-  loseConfigurations(
+  dropConfigurations(
     cluster,
     (configuration) => !isJoint(configuration) && isSameSet(configuration.voters, operator.spares),
   );
@@ -74,7 +74,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const replacement = caseOf(cluster, REPLACEMENTS);
       if (replacement === 'in a row') replaceVotersInARow(cluster);
-      else runCalmChange(cluster, replacement);
+      else runFaultFreeChange(cluster, replacement);
     },
   },
   {

@@ -112,7 +112,7 @@ function loadDuringChange(cluster: RaftCluster, leader: NodeId): void {
 }
 
 /** A change without faults ends and leaves the cluster stable, with no commands or with many. */
-export function runCalmChange(cluster: RaftCluster, kind: ChangeKind): void {
+export function runFaultFreeChange(cluster: RaftCluster, kind: ChangeKind): void {
   const operator = operatorOf(cluster);
   setVoters(cluster, leaderFirst(cluster).slice(0, kind.voters));
   const first = operator.commit();
@@ -122,11 +122,11 @@ export function runCalmChange(cluster: RaftCluster, kind: ChangeKind): void {
   const stays = operator.awaitStable() === leader && operator.committed.voters.includes(leader);
   if (stays) expectLeaderStays(cluster, leader, WATCH_MS);
   expectStableLeader(cluster, WATCH_MS);
-  expectComeback(cluster, without(voters, ...operator.committed.voters));
+  expectFormerVoterCanLead(cluster, without(voters, ...operator.committed.voters));
 }
 
 /** No earlier role keeps a server from leading: the first of `servers` becomes the only voter. */
-function expectComeback(cluster: RaftCluster, servers: readonly NodeId[]): void {
+function expectFormerVoterCanLead(cluster: RaftCluster, servers: readonly NodeId[]): void {
   if (servers.length === 0) return;
   setVoters(cluster, servers.slice(0, 1));
   cluster.partition();
@@ -283,7 +283,8 @@ class InterruptedRun {
       expectTransfer(cluster, leader, anyFollower(cluster, leader));
     else reboot(cluster, without(nodes, leader));
     operator.commit();
-    if (draw.chance(0.15)) expectComeback(cluster, draw.shuffle(without(nodes, ...voters)));
+    if (draw.chance(0.15))
+      expectFormerVoterCanLead(cluster, draw.shuffle(without(nodes, ...voters)));
   }
 
   #keepBusy(): void {

@@ -10,10 +10,10 @@ export const latestConfiguration: RaftInvariant = {
   name: 'latest configuration',
   onSend(m, context) {
     if (m.kind !== 'request') return;
-    const { entries, lastSentToMs: servedMs } = observedOf(context);
+    const { entries, lastSentToMs } = observedOf(context);
     if (m.method === 'appendEntries') entries.addSent(m.body);
     if (m.method === 'appendEntries' || m.method === 'installSnapshot')
-      servedMs.set(m.to, context.nowMs);
+      lastSentToMs.set(m.to, context.nowMs);
   },
   onState(node, state, context) {
     if (state === undefined) return;
