@@ -24,6 +24,8 @@ export function addSparesAsLearners(cluster: RaftCluster): NodeId {
 export const leadersOf = (cluster: RaftCluster) =>
   cluster.nodes.filter((node) => cluster.inspect(node)?.role === 'leader');
 
+export const usesPreVote = (cluster: RaftCluster) => cluster.count('requests', 'preVote') > 0;
+
 /** A voter other than the leader. */
 export const anyFollower = (cluster: RaftCluster, leader: NodeId) =>
   cluster.draw.pick(without(operatorOf(cluster).committed.voters, leader));

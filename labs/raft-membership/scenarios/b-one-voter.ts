@@ -12,15 +12,18 @@ import {
 } from '../checks/interruptions/cases.ts';
 import { requestForbidden } from '../checks/interruptions/forbidden.ts';
 import { runFaultFreeChange, runInterruptedChange } from '../checks/interruptions/run.ts';
+import { PROGRESS_MS } from '../checks/limits.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
   anyFollower,
   cutOff,
+  leadersOf,
   PARTITION_MS,
   SCRIPTED,
   SWARM,
+  usesPreVote,
 } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
@@ -133,6 +136,9 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
         crashAll(cluster, without(operator.founders, absent));
       }
       cluster.heal();
+      // A founder that never asks the new voters can stay a term ahead of them for many elections.
+      if (!usesPreVote(cluster))
+        cluster.runUntil(() => leadersOf(cluster).length > 0, 3 * PROGRESS_MS);
       operator.commit();
     },
   },

@@ -6,6 +6,7 @@ import type { NodeId } from 'faultlab';
 import type { RaftState } from '../../contract.ts';
 import { isQuorum, isVoter } from '../configurations.ts';
 import { observedOf } from '../observed.ts';
+import { usesPreVote } from '../steps.ts';
 import type { RaftCluster } from '../types.ts';
 
 interface Server extends RaftState {
@@ -37,7 +38,7 @@ function quorumsOwingProgress(cluster: RaftCluster): Quorum[] {
   const mustCampaign = (server: Server) =>
     isVoter(server.configuration, server.id) ||
     (ahead.includes(server) && isVoter(committed, server.id));
-  const hasPreVote = cluster.count('requests', 'preVote') > 0;
+  const hasPreVote = usesPreVote(cluster);
   return subsetsOf(all).flatMap((servers) => {
     const ids = idsOf(servers);
     const lacksQuorum = ({ id, configuration }: Server) =>
