@@ -932,6 +932,24 @@ export default defineMutants([
     find: 'this.#sessions.set(client, { seq, result: this.transactions.outcome(attempt) });',
     replace: 'void [client, seq];',
   }),
+  shard('decision-overwrites-session', {
+    bug: 'The outcome of a transaction replaces the session of its client, even one of a later request.',
+    killedBy: 'F12',
+    find: 'if (seq < (this.#sessions.get(client)?.seq ?? seq)) return;',
+    replace: '',
+  }),
+  coordinator('resumed-only-by-the-client', {
+    bug: 'A new leader resumes an open transaction only when its client retries.',
+    killedBy: 'F11',
+    find: 'this.coordinate(shards, record.attempt);',
+    replace: 'continue;',
+  }),
+  locks('unknown-means-committed', {
+    bug: 'An inquiry about a transaction without a record is told that it has committed.',
+    killedBy: 'F12',
+    find: 'if (record === undefined) return { done: false };',
+    replace: 'if (record === undefined) return { done: true };',
+  }),
   coordinator('tells-what-it-meant', {
     bug: 'The coordinator tells the parts what it has decided, whether its log has taken it or not.',
     killedBy: 'F7',

@@ -144,6 +144,8 @@ export class ShardState {
     const record = this.transactions.conclude(attempt, decision);
     if (record === undefined) return;
     const { client, seq } = record;
+    // The client may have given up on this transaction, and written here since.
+    if (seq < (this.#sessions.get(client)?.seq ?? seq)) return;
     this.#sessions.set(client, { seq, result: this.transactions.outcome(attempt) });
   }
 

@@ -36,6 +36,20 @@ export function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
   const inOrder = controlResults.filter(
     ({ input, config }) => input.kind !== 'query' || input.num !== config.num,
   );
+  for (const { client, input, config, callAt } of inOrder) {
+    if (input.kind !== 'query' || input.num < 0 || config.num < input.num) continue;
+    const existed = controlResults.some(
+      (earlier) => earlier.returnAt < callAt && earlier.config.num >= input.num,
+    );
+    cluster.expect(!existed, {
+      kind: 'safety',
+      ruleId: 'config-differs',
+      rule: 'A query for a number that exists gets that configuration (contract, Query)',
+      evidence: `${client}: ${describeOperation(input)} began at ${formatSeconds(callAt)}, when that configuration existed, and gave config ${config.num}`,
+      lookAt:
+        'when does a controller decide that it has no such number, and what has it applied by then?',
+    });
+  }
   for (const later of inOrder)
     for (const earlier of inOrder) {
       if (earlier.returnAt >= later.callAt || earlier.config.num <= later.config.num) continue;

@@ -1,20 +1,46 @@
-/**
- * Tests for stale reads from a leader that is deposed while its followers' last acknowledgements
- * are in flight. These confirm its leadership for a get that arrived before they were sent, but not
- * for one that follows a later write.
- */
+/** Steps in which a leader gets a request before it learns that it is deposed. */
 import type { Cluster, NodeId, WireMessage } from 'faultlab';
+import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import type { GroupId } from '../contract.ts';
 import { isWithinGroup } from './nemesis.ts';
 import { nodesOf, observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { shardWorkload } from './workload.ts';
+import { type ClientOperation, ELECTION_WITHIN_MS, shardWorkload } from './workload.ts';
 
 /** Longer than an election and a write, and shorter than the usual timeout of a call. */
 const ACK_DELAY_MS = 900;
 
-/** Uses the clients `c1` to `c3`, and a key of `group`, which has three replicas. */
+/**
+ * Sends a write to a deposed leader, whose entry is overwritten while the client still waits. So
+ * `submit` resolves to null. The client's last request must have gone to that leader.
+ */
+export function writeToDeposedLeader(
+  cluster: Cluster<ShardedKvContract>,
+  {
+    group,
+    client,
+    write,
+  }: { readonly group: GroupId; readonly client: NodeId; readonly write: ClientOperation },
+): void {
+  const workload = shardWorkload(cluster);
+  const leader = workload.leader(group);
+  const followers = without(nodesOf(cluster, group), leader);
+  cutBetween(cluster, [leader], followers);
+  const hasSuccessor = () => observedState(cluster).leaderOf(group, followers) !== undefined;
+  cluster.runUntil(hasSuccessor, ELECTION_WITHIN_MS);
+  workload.invoke(client, write);
+  cluster.run(20);
+  cluster.heal();
+  workload.settle();
+}
+
+/**
+ * Tests for stale reads from a leader that is deposed while its followers' last acknowledgements
+ * are in flight. These confirm its leadership for a get that arrived before they were sent, but not
+ * for one that follows a later write. It uses the clients `c1` to `c3`, and a key of `group`, which
+ * has three replicas.
+ */
 export function readWithDelayedAcks(
   cluster: Cluster<ShardedKvContract>,
   { group, key }: { readonly group: GroupId; readonly key: string },

@@ -7,6 +7,8 @@ import type { ShardedKvContract } from './types.ts';
 
 /** How soon its old owner deletes a moved shard, once all can hear each other. */
 export const DELETED_WITHIN_MS = 2000;
+/** A dump of every replica is too costly to take after each event. */
+const POLL_MS = 20;
 
 /** The keys that a group still stores for shards that it does not own. */
 function leftoverKeys(cluster: Cluster<ShardedKvContract>, group: GroupId): string[] {
@@ -26,7 +28,8 @@ export function expectDeleted(
   groups: readonly GroupId[],
 ): void {
   const leftovers = () => groups.flatMap((group) => leftoverKeys(cluster, group));
-  cluster.runUntil(() => leftovers().length === 0, DELETED_WITHIN_MS);
+  for (let ms = 0; ms < DELETED_WITHIN_MS && leftovers().length > 0; ms += POLL_MS)
+    cluster.run(POLL_MS);
   const keys = leftovers();
   cluster.expect(keys.length === 0, {
     kind: 'contract',

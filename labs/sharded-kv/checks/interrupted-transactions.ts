@@ -40,15 +40,15 @@ export type Interruption =
   | { readonly kind: 'move' | 'split'; readonly of: Participant };
 
 /**
- * New keys for a round, which `p` and `q` own. A split at `middle` separates `lower` from `upper`.
+ * New keys for a round, which `p` and `q` own. All lie between `start` and `end`.
  */
-function keysOfRound(cluster: Cluster<ShardedKvContract>, round: number) {
+export function keysOfRound(cluster: Cluster<ShardedKvContract>, round: number) {
   const workload = shardWorkload(cluster);
   const keysOf = (side: Participant) => {
     const key = (suffix: string) => keyIn(cluster, HOME_SHARDS[side], `${round}${suffix}`);
     workload.ensureOwner(key('1'), side);
-    const [lower, middle, upper] = [key('1'), key('5'), key('6')];
-    return { lower, middle, upper, read: key('7'), put: key('8'), cas: key('9') };
+    const [start, lower, upper, end] = [key('0'), key('1'), key('6'), key('z')];
+    return { start, end, lower, upper, read: key('7'), put: key('8'), cas: key('9') };
   };
   const keys = { p: keysOf('p'), q: keysOf('q') };
   workload.expectSettled();
@@ -77,7 +77,12 @@ export function interruptTransaction(
     const group = 'of' in interruption && interruption.of === 'p' ? 'q' : 'p';
     partitionAt(cluster, { step, group }, begin);
     if (interruption.kind === 'power failure') restartFromSnapshots(cluster);
-    if (interruption.kind === 'outage') beginOutage(cluster, step);
+    if (interruption.kind === 'outage') beginOutage(cluster, step, q.read);
+    if (interruption.kind === 'split' && step === DECIDED_STEP) {
+      // Each of these splits leaves one half without a key of the transaction.
+      const { start, end } = keys[interruption.of];
+      for (const at of [start, end]) splitAt(cluster, at);
+    }
     if ('of' in interruption) moveToR(cluster, interruption.kind, keys[interruption.of]);
   }
   startReaders(cluster, keys);
@@ -98,18 +103,24 @@ export function interruptTransaction(
   return [...appended, q.read];
 }
 
-function beginOutage(cluster: Cluster<ShardedKvContract>, step: number): void {
+function beginOutage(cluster: Cluster<ShardedKvContract>, step: number, readKey: string): void {
+  const txns = transactionWorkload(cluster);
   cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
   cluster.isolate(cluster.ids.c1);
-  cluster.run(step === DECIDED_STEP ? OUTAGE_MS : SHORT_OUTAGE_MS);
+  if (step === DECIDED_STEP) {
+    cluster.run(OUTAGE_MS - SHORT_OUTAGE_MS);
+    // The read lock may abort this transaction dozens of times.
+    txns.transact(cluster.ids.c8, [txns.append(readKey)]);
+  }
+  cluster.run(SHORT_OUTAGE_MS);
 }
 
 function moveToR(
   cluster: Cluster<ShardedKvContract>,
   kind: 'move' | 'split',
-  { middle, upper }: RoundKeys[Participant],
+  { upper }: RoundKeys[Participant],
 ): void {
-  if (kind === 'split') splitAt(cluster, middle);
+  if (kind === 'split') splitAt(cluster, upper);
   const shard = moveKey(cluster, upper, 'r');
   const hasArrived = () => observedState(cluster).groups.get('r')?.serving.includes(shard) ?? false;
   cluster.runUntil(hasArrived, 1500);
@@ -207,8 +218,9 @@ export function repeatOldMessages(
   const store = timestampWorkload(cluster);
   const { p, q } = keysOfRound(cluster, round);
   const appendToBoth = () => [txns.append(p.lower), txns.append(q.upper)];
-  // An undisturbed transaction first, after which everybody knows the leaders.
+  // Undisturbed transactions first, after which everybody knows the leaders.
   txns.transactAndWait(c1, appendToBoth());
+  txns.transactAndWait(c3, [get(p.lower), get(q.upper)]);
   // A request that is much later may be refused as clock skew, but moves take their time.
   const arrivalMs = cluster.nowMs + (meanwhile === 'nothing' ? 480 : 2000);
   // A copy of a decision would remind a shard of what it may have lost in a move or a split.
@@ -218,7 +230,7 @@ export function repeatOldMessages(
     txns.transactAndWait(c1, appendToBoth());
     cluster.run(60); // the client may be answered before the participants hear the decision
   });
-  if (meanwhile === 'split') splitAt(cluster, q.middle);
+  if (meanwhile === 'split') splitAt(cluster, q.upper);
   if (meanwhile === 'moves') for (const group of ['p', 'q']) moveKey(cluster, q.upper, group);
   workload.expectSettled();
   store.snapshot(c3, [p.lower, q.upper]);
@@ -235,13 +247,14 @@ export function repeatOldMessages(
 /**
  * A shard of `p`, whose clocks are ahead, has prepared at a timestamp in the reader's future and
  * does not hear the decision. If the client is told of the commit meanwhile, a snapshot of that
- * shard must show it.
+ * shard must show it. So must a read at the time at which the other shard shows it.
  */
 export function snapshotAfterCommit(
   cluster: Cluster<ShardedKvContract>,
   { ahead, behind }: { readonly ahead: string; readonly behind: string },
 ): void {
-  const { c1, c2, c3 } = cluster.ids;
+  const { c1, c2, c3, c4 } = cluster.ids;
+  const store = timestampWorkload(cluster);
   const txns = transactionWorkload(cluster);
   const appendToBoth = () => [txns.append(behind), txns.append(ahead)];
   // An undisturbed transaction first, after which everybody knows the leaders.
@@ -250,7 +263,13 @@ export function snapshotAfterCommit(
   txns.invokePlainAndWait(c2, txns.append(`${ahead}2`));
   partitionAt(cluster, { step: DECIDED_STEP, group: 'q' }, () => txns.transact(c1, appendToBoth()));
   cluster.run(30);
-  timestampWorkload(cluster).snapshot(c3, [ahead]);
+  store.snapshot(c3, [ahead]);
+  store.snapshot(c4, [behind]);
+  cluster.run(150);
+  const read = store.reads.find(({ client }) => client === c4);
+  if (read !== undefined) store.snapshotAt(c4, read.at, [ahead]);
   cluster.run(100);
   endPartition(cluster);
+  txns.settle();
+  store.settle();
 }

@@ -58,10 +58,10 @@ export class ObservedState {
     };
   }
 
-  #onApplied(node: NodeId, applied: Applied): void {
+  #onApplied(node: NodeId, { index, num, serving, digest }: Applied): void {
     const group = groupOf(node);
-    if (applied.index <= (this.groups.get(group)?.index ?? 0)) return;
-    this.groups.set(group, { ...applied, node, atMs: this.#cluster.nowMs });
+    if (index <= (this.groups.get(group)?.index ?? 0)) return;
+    this.groups.set(group, { index, num, serving, digest, node, atMs: this.#cluster.nowMs });
   }
 
   /** How many entries all groups together have applied. */

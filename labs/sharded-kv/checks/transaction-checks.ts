@@ -51,5 +51,5 @@ export function finishTransactions(
   expectTimesOfTransactions(cluster);
   timestampWorkload(cluster).expectRepeatable();
   shardWorkload(cluster).failOverAllGroups(reader);
-  txns.finish(reader, keys);
+  txns.expectAllVisible(reader, keys);
 }

@@ -204,3 +204,18 @@ export function writeAfterCommit(cluster: Cluster<ShardedKvContract>): void {
     lookAt: 'the time of a commit may come from another shard: what does this one remember of it?',
   });
 }
+
+/**
+ * With the clocks of `p` ahead, a key is read in the future of `q`, and then moves there. A
+ * transaction of a client that has not seen that timestamp must still commit after it.
+ */
+export function commitAfterRead(cluster: Cluster<ShardedKvContract>, key: string): void {
+  const { c2, c3 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const store = timestampWorkload(cluster);
+  store.snapshotAt(c2, store.writeAndWait(c2, `${key}3`), [key]);
+  store.wait(c2);
+  shardWorkload(cluster).move(shardOf(key), 'q');
+  shardWorkload(cluster).expectSettled();
+  txns.transactAndWait(c3, [txns.append(key)]);
+}

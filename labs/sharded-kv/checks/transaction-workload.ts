@@ -9,6 +9,7 @@ import { type Cluster, judgeHistory, type NodeId, type TransactionHistory } from
 import { runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
+import { formatSteps } from '../feedback/format.ts';
 import { aboutOperations, describeSuspects } from '../feedback/suspects.ts';
 import { expectLogged, type LoggedCall, newCall } from './logged-writes.ts';
 import { observedState } from './observed-state.ts';
@@ -49,11 +50,6 @@ const inputOf = (step: Step): MicroOp =>
   step.kind === 'get'
     ? ['r', step.key, null]
     : ['append', step.key, Number.parseInt(step.value, 10)];
-
-const formatSteps = (steps: readonly Step[]) =>
-  steps
-    .map((step) => (step.kind === 'get' ? `get ${step.key}` : `append ${step.key} "${step.value}"`))
-    .join(', ');
 
 export class TransactionWorkload {
   /** Untyped, because methods are called by name and their results are validated at run time. */
@@ -214,6 +210,11 @@ export class TransactionWorkload {
   finish(reader: NodeId, keys: readonly string[]): void {
     this.settle();
     this.#cluster.run(VISIBLE_WITHIN_MS);
+    this.expectAllVisible(reader, keys);
+  }
+
+  /** Reads all keys now, and checks serializability and that no completed append is missing. */
+  expectAllVisible(reader: NodeId, keys: readonly string[]): void {
     const last = this.transactAndWait(
       reader,
       keys.map((key): Step => ({ kind: 'get', key })),

@@ -1,8 +1,8 @@
-/** Formats shards, configurations, timestamps and outputs. */
+/** Formats shards, configurations, timestamps, transactions and outputs. */
 
 import type { Cluster, OutputFormattersOf } from 'faultlab';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { type Config, type Shard, TICKS, type Timestamp } from '../contract.ts';
+import { type Config, type Shard, type Step, TICKS, type Timestamp } from '../contract.ts';
 
 /** Formats a list of shards: `shards 0, 3`. */
 export const formatShards = (list: readonly Shard[]) =>
@@ -31,3 +31,9 @@ export const formatHlc = ({ epochMs }: Pick<Cluster, 'epochMs'>, at: Timestamp):
   const ticks = at % TICKS;
   return `${((at - ticks) / TICKS - epochMs).toFixed(0)} ms${ticks === 0 ? '' : ` + ${ticks}`}`;
 };
+
+/** Formats the steps of a transaction: `get d, append e "3."`. */
+export const formatSteps = (steps: readonly Step[]) =>
+  steps
+    .map((step) => (step.kind === 'get' ? `get ${step.key}` : `append ${step.key} "${step.value}"`))
+    .join(', ');

@@ -31,6 +31,7 @@ import {
   type Step,
   shardOf,
 } from '../contract.ts';
+import { formatSteps } from './format.ts';
 
 const isReturnOf = (method: string) => (event: RunEvent, run: RunRecord) =>
   event.kind === 'return' && callOf(run, event)?.details.called?.method === method;
@@ -266,11 +267,6 @@ const serialOrder = question('comes-before', (run) => {
     answer: { choice: formatChoice(before), wrong: after.map(formatChoice) },
   };
 });
-
-const formatSteps = (steps: readonly Step[]) =>
-  steps
-    .map((step) => (step.kind === 'get' ? `get ${step.key}` : `append ${step.key} "${step.value}"`))
-    .join(', ');
 
 /** The latency of each transaction that writes and uses several keys. */
 function commitLatencies(run: RunRecord): Measurement[] {

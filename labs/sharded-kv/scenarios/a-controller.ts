@@ -12,8 +12,15 @@ import {
   isSameConfig,
 } from '../checks/configs.ts';
 import { expectNoFlood } from '../checks/costs.ts';
+import { writeToDeposedLeader } from '../checks/deposed-leader.ts';
 import { redeliverAfterNextRequest, withholdReplyForAMinute } from '../checks/late-requests.ts';
-import { actions, delayNextRequest, healAllFaults, isSuccessReply } from '../checks/nemesis.ts';
+import {
+  actions,
+  delayNextRequest,
+  healAllFaults,
+  isSuccessReply,
+  isWithinGroup,
+} from '../checks/nemesis.ts';
 import { CONTROLLERS, observedState } from '../checks/observed-state.ts';
 import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
@@ -96,6 +103,19 @@ function expectNoNewConfig(cluster: Cluster<ShardedKvContract>, num: number, wha
     rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
     evidence: `${what}; then the latest was ${formatWithGroups(latest)}, not config ${num}`,
   });
+}
+
+/** Queries an old configuration while a new leader has not yet applied its log. */
+function queryDuringRecovery(cluster: Cluster<ShardedKvContract>): void {
+  const workload = shardWorkload(cluster);
+  crashAll(cluster);
+  restartAll(cluster);
+  workload.awaitLeaders();
+  cluster.filter((message) => (isWithinGroup(message) ? 60 : undefined));
+  workload.invoke(cluster.ids.c1, { kind: 'query', num: 1 });
+  cluster.run(100);
+  cluster.filter(undefined);
+  workload.settle();
 }
 
 /** The ways in which A8 brings a request back. */
@@ -286,6 +306,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       cluster.heal();
       workload.settle();
       workload.controlAndWait(c1, leave('p'));
+      writeToDeposedLeader(cluster, { group: CONTROLLERS, client: c1, write: join('p') });
+      queryDuringRecovery(cluster);
       expectEachOnce(cluster);
       finish(cluster);
     },

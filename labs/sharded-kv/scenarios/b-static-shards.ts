@@ -6,7 +6,7 @@ import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectNoFlood } from '../checks/costs.ts';
-import { readWithDelayedAcks } from '../checks/deposed-leader.ts';
+import { readWithDelayedAcks, writeToDeposedLeader } from '../checks/deposed-leader.ts';
 import {
   LATE_MS,
   redeliverAfterNextRequest,
@@ -338,6 +338,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         workload.callAndWait(c1, get);
       }
       readWithDelayedAcks(cluster, { group: 'p', key });
+      workload.callAndWait(c1, get);
+      writeToDeposedLeader(cluster, { group: 'p', client: c1, write: write('append') });
       workload.finish();
     },
   },

@@ -55,20 +55,26 @@ export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
       const times = [cold, hot, other].map((key) => store.writeAndWait(c1, key));
       const startMs = store.writes[0]?.callAt ?? 0;
       const runUntilAge = (ms: number) => cluster.run(Math.max(0, startMs + ms - cluster.nowMs));
-      for (let i = 0; i < VERSION_COUNT && cluster.nowMs < startMs + WRITING_MS; i++)
+      for (let i = 0; i < VERSION_COUNT && cluster.nowMs < startMs + WRITING_MS; i++) {
+        // Each write may make this snapshot restart.
+        if (!store.isBusy(c2)) store.snapshot(c2, [hot]);
         store.writeAndWait(c1, hot);
+      }
+      store.wait(c2);
       readAroundMove(cluster, times, keys);
-      runUntilAge(0.85 * HISTORY_MS);
-      store.writeAndWait(c1, hot);
+      runUntilAge(0.94 * HISTORY_MS);
+      store.write(c1, hot);
       runUntilAge(0.95 * HISTORY_MS);
       store.snapshotAt(c2, times[2] ?? 0, keys);
-      store.wait(c2);
+      store.settle();
       runUntilAge(1.4 * HISTORY_MS);
       for (const key of [hot, other]) store.writeAndWait(c1, key);
       cluster.note('times are read whose versions may be gone');
       store.mayRefuse = true;
       readAroundMove(cluster, times, keys);
       store.mayRefuse = false;
+      // All times that this client has seen are too old by now.
+      store.snapshot(c2, keys);
       finishTimestamps(cluster);
     },
   },

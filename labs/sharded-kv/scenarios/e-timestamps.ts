@@ -137,7 +137,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       store.snapshot(c2, keys);
       store.wait(c2);
       store.writeAndWait(c2, keys[0]);
-      readOldVersions(cluster, keys);
+      // This step is mostly idle time, and has no race for further seeds to find.
+      if (caseOf(cluster, [true, false, false])) readOldVersions(cluster, keys);
       finishTimestamps(cluster);
     },
   },
@@ -160,6 +161,15 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         store.writeAndWait(c1, inP);
         const at = store.writeAndWait(c1, inQ);
         store.snapshotAt(c2, at, [...ofP, ...ofQ]);
+        store.wait(c2);
+        store.writeAndWait(c2, inQ);
+      }
+      // These reads go to one shard of p, so only the client can tell q of their times.
+      const oneShard = [inP, `${inP}2`];
+      for (const method of ['snapshot', 'snapshotAt']) {
+        const at = store.writeAndWait(c1, inP);
+        if (method === 'snapshot') store.snapshot(c2, oneShard);
+        else store.snapshotAt(c2, at, oneShard);
         store.wait(c2);
         store.writeAndWait(c2, inQ);
       }

@@ -2,6 +2,11 @@
 
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
+import {
+  appendAfterRejection,
+  isolateClientAndLeaders,
+  prepareAfterAbort,
+} from '../checks/abandoned-transactions.ts';
 import { TRANSACTION_MIXES } from '../checks/envelope.ts';
 import {
   CLIENT_COUNT,
@@ -18,7 +23,7 @@ import { LONG_RUN, SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import { offsetGroupClocks, SAFE_OFFSET } from '../checks/timestamp-steps.ts';
 import { finishTransactions } from '../checks/transaction-checks.ts';
-import { get, settleOwners } from '../checks/transaction-steps.ts';
+import { commitAfterRead, get, settleOwners } from '../checks/transaction-steps.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { fourKeys, shardWorkload } from '../checks/workload.ts';
@@ -49,6 +54,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       offsetGroupClocks(cluster, cluster.draw.pick(['p', 'q']), SAFE_OFFSET);
       const steps = interruption.kind === 'outage' ? [1, DECIDED_STEP] : STEPS;
       const keys = steps.flatMap((step) => interruptTransaction(cluster, interruption, step));
+      if (interruption.kind === 'deposed leader') keys.push(...isolateClientAndLeaders(cluster, 0));
       if (interruption.kind === 'move')
         keys.push(
           ...overwriteMovedRead(cluster, { kind: 'move', side: interruption.of, round: 0 }),
@@ -68,6 +74,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       const keys = (['nothing', 'moves'] as const).flatMap((meanwhile, round) =>
         repeatOldMessages(cluster, meanwhile, round),
       );
+      keys.push(...prepareAfterAbort(cluster, 2), ...appendAfterRejection(cluster, 3));
       finishTransactions(cluster, keys);
     },
   },
@@ -86,7 +93,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       shardWorkload(cluster).join('p', 'q');
       settleOwners(cluster);
       offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
-      for (const client of [c1, c2, c3]) txns.transactAndWait(client, [get(ahead), get(behind)]);
+      for (const client of cluster.clients) txns.transactAndWait(client, [get(ahead), get(behind)]);
       // The read of `ahead` is early, and that of `behind` comes after both writes.
       cluster.filter(({ from, to }) => (from === c3 && groupOf(to) === 'q' ? 'drop' : undefined));
       cluster.note(`the clocks of p are ahead, and what ${c3} sends to q is lost for a while`);
@@ -100,6 +107,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       txns.settle();
       txns.expectSerializable();
       snapshotAfterCommit(cluster, { ahead, behind });
+      commitAfterRead(cluster, ahead);
       finishTransactions(cluster);
     },
   },

@@ -3,7 +3,9 @@
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
+import { expectQuiet } from '../checks/costs.ts';
 import { SPLIT_MIXES } from '../checks/envelope.ts';
+import { DELETED_WITHIN_MS, expectDeleted } from '../checks/garbage.ts';
 import {
   CLIENT_COUNT,
   interruptTransaction,
@@ -39,6 +41,9 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
       const keys = STEPS.flatMap((step) => interruptTransaction(cluster, split, step));
       keys.push(...overwriteMovedRead(cluster, { kind: 'split', side: split.of, round: 0 }));
       keys.push(...repeatOldMessages(cluster, 'split', STEPS.length + 1));
+      expectDeleted(cluster, ['p', 'q', 'r']);
+      cluster.run(DELETED_WITHIN_MS); // lets the last moves and transactions end
+      expectQuiet(cluster, 1);
       finishTransactions(cluster, keys);
     },
   },
@@ -72,6 +77,8 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
       workload.expectSettled();
       fill();
       workload.ensureOwner('da', 'p');
+      workload.expectSettled();
+      expectDeleted(cluster, ['p', 'q']);
       workload.finish();
     },
   },

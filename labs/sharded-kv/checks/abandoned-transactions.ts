@@ -1,0 +1,97 @@
+/**
+ * Steps in which a transaction between `p` and `q` loses its client, whose retries would otherwise
+ * hide what the groups leave undone. Each returns the keys that it has appended to.
+ */
+import type { Cluster } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import { MAX_OFFSET_MS } from '../contract.ts';
+import { keysOfRound } from './interrupted-transactions.ts';
+import { endPartition, partitionAt } from './interruptions.ts';
+import { LATE_MS } from './late-requests.ts';
+import { isBetweenGroups } from './nemesis.ts';
+import { groupOf, nodesOf, observedState } from './observed-state.ts';
+import { transactionWorkload } from './transaction-workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { ELECTION_WITHIN_MS, shardWorkload } from './workload.ts';
+
+/** With the usual protocol, both shards have prepared and the vote of `q` is lost. */
+const PREPARED_STEP = 2;
+/** Time for the groups to end a transaction, or for a client to give up. Neither is required. */
+const RESOLUTION_MS = 1500;
+
+/** Isolates the client and both leaders before the decision. Their successors must unlock. */
+export function isolateClientAndLeaders(
+  cluster: Cluster<ShardedKvContract>,
+  round: number,
+): string[] {
+  const { c1, c2 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const { p, q } = keysOfRound(cluster, round);
+  const appendToBoth = () => [txns.append(p.lower), txns.append(q.lower)];
+  partitionAt(cluster, { step: PREPARED_STEP, group: 'p' }, () =>
+    txns.transact(c1, appendToBoth()),
+  );
+  const leaders = ['p', 'q'].map((group) => shardWorkload(cluster).leader(group));
+  for (const node of [c1, ...leaders]) cluster.isolate(node);
+  endPartition(cluster);
+  const hasSuccessor = (group: string) =>
+    observedState(cluster).leaderOf(group, without(nodesOf(cluster, group), ...leaders)) !==
+    undefined;
+  cluster.runUntil(() => ['p', 'q'].every(hasSuccessor), ELECTION_WITHIN_MS);
+  txns.transactAndWait(c2, appendToBoth());
+  cluster.heal();
+  txns.settle();
+  return [p.lower, q.lower];
+}
+
+/**
+ * A conflict in `p` aborts a transaction, and then a copy of its prepare reaches `q`. The client
+ * cannot retry meanwhile, so the key there is still as it was read.
+ */
+export function prepareAfterAbort(cluster: Cluster<ShardedKvContract>, round: number): string[] {
+  const { c1, c2 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const { p, q } = keysOfRound(cluster, round);
+  cluster.filter(({ from, to }) => (from === c1 && groupOf(to) === 'q' ? 'drop' : undefined));
+  txns.transact(c1, [txns.append(p.lower), txns.append(q.lower)]);
+  cluster.run(30);
+  txns.invokePlain(c2, txns.append(p.lower));
+  cluster.run(200);
+  let isCopied = false;
+  cluster.filter((message) => {
+    if (isCopied) return message.from === c1 ? 'drop' : undefined;
+    isCopied = isBetweenGroups(message);
+    return isCopied ? { duplicateAfterMs: LATE_MS - 100 } : undefined;
+  });
+  cluster.runUntil(() => isCopied, RESOLUTION_MS);
+  cluster.note(`a request between groups will arrive again, and those of ${c1} are lost`);
+  cluster.run(RESOLUTION_MS);
+  cluster.filter(undefined);
+  txns.settle();
+  return [p.lower, q.lower];
+}
+
+/**
+ * A client gives up an open transaction because its clock is wrong, and then appends in one of its
+ * shards. The transaction ends before that append is answered, and must not erase its session.
+ */
+export function appendAfterRejection(cluster: Cluster<ShardedKvContract>, round: number): string[] {
+  const { c1 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const { p, q } = keysOfRound(cluster, round);
+  const steps = [txns.append(p.lower), txns.append(q.lower)];
+  partitionAt(cluster, { step: PREPARED_STEP, group: 'p' }, () => txns.transact(c1, steps));
+  txns.mayRefuse = true;
+  cluster.jumpClock(c1, -4 * MAX_OFFSET_MS);
+  cluster.runUntil(() => !txns.isBusy(c1), RESOLUTION_MS);
+  cluster.jumpClock(c1, 4 * MAX_OFFSET_MS);
+  cluster.cut(cluster.nodes, c1);
+  if (!txns.isBusy(c1)) txns.invokePlain(c1, txns.append(p.upper));
+  cluster.run(30);
+  endPartition(cluster);
+  cluster.run(RESOLUTION_MS);
+  cluster.heal();
+  txns.settle();
+  txns.mayRefuse = false;
+  return [p.lower, p.upper, q.lower];
+}
